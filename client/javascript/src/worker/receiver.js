@@ -52,7 +52,6 @@ class Receiver {
         this.transactions = new Link(settings, UNREF);
         this.progressLink = new Link(settings, UNREF);
         this.#reads = new Link(settings, UNREF);
-        // The client's own link may be closed before the last report, and would keep the process alive.
         this.#fetcher = new Fetcher(this.#reads, ledger, policies, new QueueOrder(policies.queues, options));
         this.watchdog = new Watchdog(ledger, policies, options);
         this.deferredRuns = new DeferredRuns(ledger, this.log);

@@ -40,7 +40,7 @@ class MeantClusterTest {
         assertFalse(meant.includes(LEARNED, "y"));
         assertTrue(meant.includes(LEARNED, "x"));
         assertTrue(meant.includes(LEARNED, null), "a node without data names none");
-        assertTrue(meant.includes(LEARNED, ""), "nor does one without data");
+        assertTrue(meant.includes(LEARNED, ""), "nor does an empty ID");
         assertEquals("x", meant.id());
     }
 

@@ -365,7 +365,7 @@ public final class FakeNode implements AutoCloseable {
                 case "LEADER" -> leaderAddress.isEmpty() ? "*-1\r\n" : "*2\r\n:2\r\n" + bulk(leaderAddress);
                 case "MEMBERS" -> "*1\r\n*4\r\n:2\r\n" + bulk("127.0.0.1:5501") + bulk(address()) + bulk("leader");
                 case "READ" -> entries(words);
-                case "LEVEL" -> words.size() == 1 ? "*2\r\n:1\r\n:2\r\n" : leading() ? asLeader(words) : notLeader();
+                case "LEVEL" -> words.size() == 1 ? "*2\r\n:12\r\n:13\r\n" : leading() ? asLeader(words) : notLeader();
                 case "APPEND", "APPENDIF", "LAST", "TRANSFER", "TRIM" -> leading() ? asLeader(words) : notLeader();
                 default -> "-ERR unknown command '" + words.get(0) + "'\r\n";
             };

@@ -53,7 +53,7 @@ public final class OutboxAdmin {
 
     /**
      * Returns the SQL that upgrades the tables to format 2, which {@link Outbox#submit} needs. It is safe to repeat, and to run beside
-     * senders and relays. Relays of version 0.9 and older stop at that format.
+     * senders and relays.
      */
     public static String submitUpgrade() {
         return submitUpgrade(OutboxSchema.DEFAULT);

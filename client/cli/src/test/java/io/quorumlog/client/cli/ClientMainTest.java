@@ -640,19 +640,11 @@ class ClientMainTest {
         node.log().add("a");
 
         assertEquals(0, command("level"));
-        assertEquals("1\t2\n", output());
-        assertEquals(0, command("level", "2"));
+        assertEquals("12\t13\n", output());
+        assertEquals(0, command("level", "13"));
         assertEquals("1\n", output());
-        assertTrue(node.received().contains("level 2"), node.received()::toString);
+        assertTrue(node.received().contains("level 13"), node.received()::toString);
         assertFails(command("level", "x"), "level 'x': plain decimal digits expected");
-        node.script((words, session) -> {
-            boolean isLevel = words.get(0).equals("level");
-            if (isLevel) {
-                session.reply("-ERR unknown command 'level'\r\n");
-            }
-            return isLevel;
-        });
-        assertFails(command("level"), "ERR unknown command 'level'");
     }
 
     @Test

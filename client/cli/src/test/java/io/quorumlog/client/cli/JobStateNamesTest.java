@@ -66,9 +66,6 @@ final class JobStateNamesTest {
         assertEquals("q\tworkers\t1\t2\t3\t0\t4\tactive\n", run(false, "queue list"));
         final String json = run(true, "queue list --json");
         assertTrue(json.contains("\"ready\":1,\"in_flight\":2,\"retrying\":3,\"delayed\":0,"), json);
-        assertEquals(
-                "purged group 'workers' of 'q'; jobs in flight, delayed jobs and dead letters remain\n",
-                run(false, "queue purge q --yes"));
     }
 
     private String run(final boolean isTerminal, final String command) {

@@ -32,7 +32,7 @@ final class CopyState implements AutoCloseable {
     private static final String FINISHED = "finished";
     private static final String ABSENT = "absent";
     private static final String SOURCE_RUN = "source-run";
-    /** A second value of SOURCE_RUN, which version 0.5 also takes for a loss. */
+    /** A second value of SOURCE_RUN. */
     private static final String MAY_EVICT = "may-evict";
 
     private static final String SOURCE = "source";

@@ -163,11 +163,7 @@ public final class QueueCommand {
             throw new CommandFailure("nothing was dropped; to drop the " + jobs + ", add " + Confirmation.YES);
         }
         final boolean isPaused = actions.purge();
-        // Scripts may compare the line, so they get it as it was released.
-        final String kept = printer.isForPerson()
-                ? "running, scheduled and dead jobs"
-                : "jobs in flight, delayed jobs and dead letters";
-        printer.line("purged " + subject + "; " + kept + " remain");
+        printer.line("purged " + subject + "; running, scheduled and dead jobs remain");
         if (isPaused) {
             printer.flush();
             session.errors().line("the group is still paused; to let its workers get new jobs, run queue resume");
