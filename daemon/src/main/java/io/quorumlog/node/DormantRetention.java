@@ -4,7 +4,9 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.Retained;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.FileHeaderRecord;
+import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.log.recovery.StoredFiles;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.store.directory.OfflineDirectory;
@@ -26,11 +28,16 @@ final class DormantRetention {
     /** A start takes up to this much disk space for its reserve and the next file, and at most a quarter of the disk. */
     private static final long START_BYTES = 256L << 20;
 
-    private long oldestEntryMs = Long.MAX_VALUE;
-    private long lastTerm;
-    private boolean isRaised;
-    /** The term of the batch in which {@code --restore} or {@code --survivor} has left level 1; 0 if neither has. */
-    private long offlineRaiseTerm;
+    /** The raise starts a new file, which counts toward {@code retain-bytes} with less than this. */
+    private static final long RAISE_BYTES = 2L << 20;
+
+    private static final long NO_ENTRY = Long.MAX_VALUE;
+
+    private long oldestEntryMs = NO_ENTRY;
+    /** Whether a leader has run with this log above level 1. */
+    private boolean isAwake;
+    /** Whether {@code --restore} or {@code --survivor} has raised the level, which only the next leader acts on. */
+    private boolean isRaisedOffline;
 
     private DormantRetention() {}
 
@@ -48,8 +55,8 @@ final class DormantRetention {
                 return;
             }
             final DormantRetention log = new DormantRetention();
-            directory.survey(false).visitEntries(1, Long.MAX_VALUE, log::onEntry);
-            final List<String> exceeded = log.isDormant() ? log.exceeded(limits, dataDir, directory, nowMs) : List.of();
+            final List<String> exceeded =
+                    log.isDormant(directory) ? log.exceeded(limits, dataDir, directory, nowMs) : List.of();
             if (!exceeded.isEmpty()) {
                 throw refusal(dataDir, String.join(" and ", exceeded));
             }
@@ -78,19 +85,30 @@ final class DormantRetention {
         if (isSuperseded) {
             return;
         }
-        lastTerm = entry.term();
         final byte kind = entry.kind();
         if (kind == RecordKind.CLIENT) {
             oldestEntryMs = Math.min(oldestEntryMs, entry.timestampMs());
-        } else if (!isRaised && (kind == RecordKind.LEVEL || kind == RecordKind.CLUSTER)) {
-            isRaised = entry.version() > Level.FIRST;
-            offlineRaiseTerm = isRaised && entry.hasMore() ? entry.term() : 0;
+        } else if (kind == RecordKind.NO_OP) {
+            isAwake |= isRaisedOffline;
+        } else if ((kind == RecordKind.LEVEL || kind == RecordKind.CLUSTER) && entry.version() > Level.FIRST) {
+            // Only the offline tasks raise the level within a batch.
+            isRaisedOffline |= entry.hasMore();
+            isAwake |= !entry.hasMore();
         }
     }
 
-    /** Whether the log has entries, and no leader has run with it above level 1. */
-    private boolean isDormant() {
-        return oldestEntryMs != Long.MAX_VALUE && (!isRaised || offlineRaiseTerm == lastTerm);
+    /** Reads the log, and returns whether it has entries on which retention has never worked. */
+    private boolean isDormant(final OfflineDirectory directory) {
+        final LogSurvey survey = directory.survey(false);
+        survey.visitEntries(1, Long.MAX_VALUE, this::onEntry);
+        // A start reads only the newest files, so it may succeed although damage hides the oldest entries from the
+        // survey.
+        if (oldestEntryMs == NO_ENTRY
+                && survey.damage() instanceof DamagedLogException
+                && directory.files().numbers().length > 1) {
+            oldestEntryMs = 0;
+        }
+        return oldestEntryMs != NO_ENTRY && !isAwake;
     }
 
     private List<String> exceeded(
@@ -99,7 +117,7 @@ final class DormantRetention {
                 .mapToLong(directory::bytes)
                 .sum();
         final List<String> settings = new ArrayList<>();
-        if (limits.bytes() > 0 && logBytes > limits.bytes()) {
+        if (limits.bytes() > 0 && logBytes + RAISE_BYTES > limits.bytes()) {
             settings.add("retain-bytes=" + limits.bytes());
         }
         if (limits.ms() > 0 && oldestEntryMs < nowMs - limits.ms()) {

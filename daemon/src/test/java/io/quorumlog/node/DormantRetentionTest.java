@@ -13,7 +13,9 @@ import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.offline.SurvivorBatch;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.store.ChangedLog;
+import io.quorumlog.store.FileCycle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -110,11 +112,14 @@ final class DormantRetentionTest {
 
     @Test
     void raiseByAnOfflineTaskCountsOnlyAfterTheFirstElection() {
-        try (ChangedLog node = write(Level.FIRST)) {
-            SurvivorBatch.append(node.log, ChangedLog.voters(1), NOW_MS);
-            node.log.onCommit(node.log.lastIndex());
+        write(Level.FIRST).close();
+        for (int run = 0; run < 2; run++) {
+            try (ChangedLog node = new ChangedLog(directory, IDENTITY)) {
+                SurvivorBatch.append(node.log, ChangedLog.voters(1), NOW_MS);
+                node.log.onCommit(node.log.lastIndex());
+            }
+            assertRefused(ONE_MINUTE, "retain-ms=60000");
         }
-        assertRefused(ONE_MINUTE, "retain-ms=60000");
 
         try (ChangedLog node = new ChangedLog(directory, IDENTITY)) {
             beginTerm(node, RecordKind.NO_OP, new byte[0]);
@@ -122,11 +127,24 @@ final class DormantRetentionTest {
         assertStarts(ONE_MINUTE);
     }
 
-    @Test
-    void entriesBeforeDamageAreProtectedToo() throws IOException {
-        write(Level.FIRST).client("victim").close();
-        ChangedLog.damage(directory, 1, "victim");
+    @ParameterizedTest
+    @ValueSource(strings = {"first entry", "second entry"})
+    void damageInAnOldFileHidesNoEntries(final String victim) throws IOException {
+        try (ChangedLog node = new ChangedLog(directory, IDENTITY).bootstrap(Level.FIRST, 1)) {
+            node.client("first entry").client("second entry");
+            node.log.trimming().closeFileOf(node.log.lastIndex());
+            node.client("in the next file");
+        }
+        ChangedLog.damage(directory, 1, victim);
 
         assertRefused(ONE_MINUTE, "retain-ms=60000");
+    }
+
+    @Test
+    void sizeLimitMustLeaveRoomForTheFileThatTheRaiseStarts() throws IOException {
+        write(Level.FIRST).close();
+        final long bytes = Files.size(directory.resolve(FileCycle.fileName(1)));
+
+        assertRefused(new Retained(bytes, 0, 0), "retain-bytes=" + bytes);
     }
 }
