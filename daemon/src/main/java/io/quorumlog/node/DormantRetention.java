@@ -16,15 +16,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a start at which the raise of the feature level would delete entries. Retention has no effect at level 1, so such a log
  * can be far beyond its limits without anybody having meant that.
  *
- * <p>Each node checks only its own settings. That is enough, because the most generous value among the members applies.
+ * <p>Each node checks only its own settings, because the most generous value among the members applies. But any member's disk can
+ * trigger {@code retain-free-bytes}, and a member of the previous release checks nothing, so that limit is accepted only without peers.
  */
 @NullMarked
 final class DormantRetention {
+    private static final Logger LOG = LoggerFactory.getLogger(DormantRetention.class);
+
     /** A start takes up to this much disk space for its reserve and the next file, and at most a quarter of the disk. */
     private static final long START_BYTES = 256L << 20;
 
@@ -46,7 +51,7 @@ final class DormantRetention {
      *
      * @throws ConfigException if a limit has had no effect so far, and would now delete entries
      */
-    static void check(final Path dataDir, final Retained limits, final long nowMs) {
+    static void check(final Path dataDir, final Retained limits, final boolean hasPeers, final long nowMs) {
         if (!limits.isLimited() || !OfflineDirectory.hasLog(dataDir)) {
             return;
         }
@@ -54,9 +59,14 @@ final class DormantRetention {
             if (hasLaterFormat(directory.files())) {
                 return;
             }
+            final List<String> exceeded = exceededSizes(dataDir, directory, limits, hasPeers);
             final DormantRetention log = new DormantRetention();
-            final List<String> exceeded =
-                    log.isDormant(directory) ? log.exceeded(limits, dataDir, directory, nowMs) : List.of();
+            if ((exceeded.isEmpty() && limits.ms() == 0) || !log.isDormant(directory)) {
+                return;
+            }
+            if (limits.ms() > 0 && log.oldestEntryMs < nowMs - limits.ms()) {
+                exceeded.add("retain-ms=" + limits.ms());
+            }
             if (!exceeded.isEmpty()) {
                 throw refusal(dataDir, String.join(" and ", exceeded));
             }
@@ -99,6 +109,7 @@ final class DormantRetention {
 
     /** Reads the log, and returns whether it has entries on which retention has never worked. */
     private boolean isDormant(final OfflineDirectory directory) {
+        LOG.info("reading the whole log, to check what the retention settings would delete");
         final LogSurvey survey = directory.survey(false);
         survey.visitEntries(1, Long.MAX_VALUE, this::onEntry);
         // A start reads only the newest files, so it may succeed although damage hides the oldest entries from the
@@ -111,8 +122,8 @@ final class DormantRetention {
         return oldestEntryMs != NO_ENTRY && !isAwake;
     }
 
-    private List<String> exceeded(
-            final Retained limits, final Path dataDir, final OfflineDirectory directory, final long nowMs) {
+    private static List<String> exceededSizes(
+            final Path dataDir, final OfflineDirectory directory, final Retained limits, final boolean hasPeers) {
         final long logBytes = Arrays.stream(directory.files().numbers())
                 .mapToLong(directory::bytes)
                 .sum();
@@ -120,13 +131,13 @@ final class DormantRetention {
         if (limits.bytes() > 0 && logBytes + RAISE_BYTES > limits.bytes()) {
             settings.add("retain-bytes=" + limits.bytes());
         }
-        if (limits.ms() > 0 && oldestEntryMs < nowMs - limits.ms()) {
-            settings.add("retain-ms=" + limits.ms());
-        }
+
         final File disk = dataDir.toFile();
         final long freeBytes = disk.getUsableSpace() - Math.min(START_BYTES, disk.getTotalSpace() / 4);
         if (limits.freeBytes() > 0 && freeBytes < limits.freeBytes()) {
             settings.add("retain-free-bytes=" + limits.freeBytes());
+        } else if (limits.freeBytes() > 0 && hasPeers) {
+            settings.add("retain-free-bytes=" + limits.freeBytes() + " on any member that is low on disk space");
         }
         return settings;
     }

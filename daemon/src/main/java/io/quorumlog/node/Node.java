@@ -177,7 +177,8 @@ final class Node {
                 FirstStart.check(config.dataDir());
             }
             NativeLibrary.extractTo(config.dataDir());
-            DormantRetention.check(config.dataDir(), config.retained(), System.currentTimeMillis());
+            DormantRetention.check(
+                    config.dataDir(), config.retained(), config.membership().size() > 1, System.currentTimeMillis());
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             final WriteMode writeMode = config.isMapped() ? WriteMode.MAPPED : WriteMode.DIRECT;

@@ -33,19 +33,21 @@ final class DormantRetentionTest {
     @TempDir
     Path directory;
 
+    private boolean hasPeers;
+
     private ChangedLog write(final int level) {
         return new ChangedLog(directory, IDENTITY).bootstrap(level, 1).client("old");
     }
 
     private void assertRefused(final Retained limits, final String settings) {
         final String message = assertThrows(
-                        ConfigException.class, () -> DormantRetention.check(directory, limits, NOW_MS))
+                        ConfigException.class, () -> DormantRetention.check(directory, limits, hasPeers, NOW_MS))
                 .getMessage();
         assertTrue(message.startsWith(settings + " would delete entries in " + directory), message);
     }
 
     private void assertStarts(final Retained limits) {
-        assertDoesNotThrow(() -> DormantRetention.check(directory, limits, NOW_MS));
+        assertDoesNotThrow(() -> DormantRetention.check(directory, limits, hasPeers, NOW_MS));
     }
 
     private static void beginTerm(final ChangedLog node, final byte kind, final byte[] payload) {
@@ -71,6 +73,15 @@ final class DormantRetentionTest {
         write(Level.FIRST).close();
 
         assertStarts(new Retained(128L << 20, 60_001, 1));
+    }
+
+    @Test
+    void freeBytesAreRefusedIfAnotherMembersDiskCouldTriggerThem() {
+        write(Level.FIRST).close();
+        hasPeers = true;
+
+        assertRefused(new Retained(0, 0, 1), "retain-free-bytes=1 on any member that is low on disk space");
+        assertStarts(new Retained(128L << 20, 60_001, 0));
     }
 
     @ParameterizedTest
