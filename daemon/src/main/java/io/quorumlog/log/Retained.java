@@ -19,7 +19,7 @@ public record Retained(long bytes, long ms, long freeBytes) {
         return bytes != 0 || ms != 0 || freeBytes > 0;
     }
 
-    /** For each setting, the value that deletes less.  */
+    /** For each setting, the value that deletes less. */
     public Retained mostGenerous(final Retained other) {
         return new Retained(
                 mostGenerous(bytes, other.bytes), mostGenerous(ms, other.ms), Math.min(freeBytes, other.freeBytes));

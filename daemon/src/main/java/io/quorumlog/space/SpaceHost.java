@@ -38,8 +38,6 @@ public interface SpaceHost {
     /** A number that changes whenever a member's settings may have been learned. */
     int settingsVersion();
 
-    // Feature levels.
-
     // Readers.
 
     /** The lowest index that a client is being sent, or was promised; {@link Long#MAX_VALUE} if there is none. */

@@ -84,7 +84,7 @@ public final class StreamWriter {
         return maxMessageBytes;
     }
 
-    /** The same for a copy that the leader makes.  */
+    /** The same for a copy that the leader makes. */
     public int maxCopyBytes() {
         return maxMessageBytes + GROWTH_BYTES;
     }

@@ -11,8 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * Consecutive entries of an atomic batch that is larger than a frame. It has the layout of {@link AppendEntries}, and its
  * {@code prevIndex} is the entry before the whole batch.
  *
- * <p>A part without entries says that its sender is busy with a long request, and must not be taken for dead. Older
- * versions skip it.
+ * <p>A part without entries says that its sender is busy with a long request, and must not be taken for dead.
  */
 @NullMarked
 public final class BatchPart extends PeerMessage {

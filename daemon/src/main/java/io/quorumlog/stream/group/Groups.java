@@ -65,7 +65,7 @@ public final class Groups {
         queues = new KeyQueues(rows, group);
         probe = new GroupKey(rows);
         rate = new RateLimit(this, rows, proposer);
-        skipped = new SkippedRange(log, rows, proposer, group);
+        skipped = new SkippedRange(rows, proposer, group);
     }
 
     /** That of the selected group, valid until the next call. */

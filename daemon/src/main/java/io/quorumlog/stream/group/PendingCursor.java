@@ -26,7 +26,7 @@ public final class PendingCursor {
 
     static final long FIRST_RELEASE = Long.MIN_VALUE / 2;
 
-    /** The lowest time of a message that was released with XNACK DELAY.  */
+    /** The lowest time of a message that was released with XNACK DELAY. */
     private static final long DELAYED = Long.MIN_VALUE / 4;
 
     /** Such a time holds the end of the delay, and below it the number of bits of its length. */

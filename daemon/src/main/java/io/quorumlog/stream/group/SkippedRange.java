@@ -3,7 +3,6 @@ package io.quorumlog.stream.group;
 import static io.quorumlog.stream.index.StreamId.max;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
@@ -27,13 +26,11 @@ public final class SkippedRange {
         private static final Range NONE = new Range(new StreamId(), new StreamId(), new StreamId(), "");
     }
 
-    private final ReplicaLog log;
     private final Proposer proposer;
     private final GroupRow group;
     private final GroupKey key;
 
-    SkippedRange(final ReplicaLog log, final RowMap rows, final Proposer proposer, final GroupRow group) {
-        this.log = log;
+    SkippedRange(final RowMap rows, final Proposer proposer, final GroupRow group) {
         this.proposer = proposer;
         this.group = group;
         key = new GroupKey(rows);

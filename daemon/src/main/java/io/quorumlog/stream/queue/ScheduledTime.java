@@ -43,7 +43,7 @@ public record ScheduledTime(
     public static final String ADVICE =
             "send Unix milliseconds such as 1798761600000, a time such as 2027-01-01T00:00:00Z, or a delay such as +30s";
 
-    /** In the year 5138.  */
+    /** In the year 5138. */
     private static final long MAX_MS = 100_000_000_000_000L;
 
     private static final int MAX_LENGTH = 40;
