@@ -22,6 +22,7 @@ class LongSimulationTest {
     private static final Mix SLOW_TAILS = Mix.of(Feature.PLAIN_ENTRIES, Feature.FAST_FAILOVERS, Feature.DEFERRED_READS);
     private static final Map<Enum<?>, Mix> LIKELIEST_MIXES = Map.of(
             Fault.UPGRADE_BROKEN_OFF, UPGRADES,
+            Outcome.RAISE_SUPERSEDED, UPGRADES,
             Outcome.TAIL_TRIMMED, SLOW_TAILS,
             Outcome.TRACKED_SHARE_FULL, Mix.of(Feature.TRACKED_JOBS),
             Outcome.TRACKED_PREDECESSOR_CANCELED, Mix.of(Feature.TRACKED_JOBS),

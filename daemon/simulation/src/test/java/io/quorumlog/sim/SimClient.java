@@ -19,7 +19,7 @@ final class SimClient implements SimConnection.Client {
     /** Entries that a TRIM leaves, if all are committed. */
     private static final int MOST_KEPT = 60;
 
-    private static final int PER_MILLION_RAISES = 3_000;
+    private static final int PER_MILLION_RAISES = 50_000;
     private static final int CROWD = 12;
 
     private final Simulation simulation;
