@@ -13,7 +13,6 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.sim.invariant.ClientPayload;
 import io.quorumlog.sim.invariant.ClientRequest;
 import io.quorumlog.state.ClusterIdentity;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +27,7 @@ final class OldLogs {
     private static final int MAX_PAYLOAD_BYTES = 500;
     private static final long AGE_MS = 10_000;
 
-    private record Entry(long term, byte kind, byte[] payload) {}
+    private record Entry(long term, byte kind, UnsafeBuffer payload) {}
 
     private final Simulation simulation;
     private final SimRandom random;
@@ -56,7 +55,7 @@ final class OldLogs {
         for (int i = 0; i < size; i++) {
             final List<Entry> entries = new ArrayList<>(firstTerm.subList(0, lengths[i]));
             if (i == secondLeader) {
-                entries.add(new Entry(2, RecordKind.NO_OP, new byte[0]));
+                entries.add(new Entry(2, RecordKind.NO_OP, new UnsafeBuffer(new byte[0])));
                 entries.addAll(appends(2));
             }
             final long commitIndex = random.between(0, Math.min(onMajority, lengths[i]));
@@ -89,12 +88,13 @@ final class OldLogs {
         final byte[] payload = new byte[ClusterIdentity.MAX_LENGTH];
         final ClusterIdentity identity = new ClusterIdentity(1, random.nextLong(), founders, level);
         final int length = identity.encode(new UnsafeBuffer(payload), 0);
-        return new Entry(1, RecordKind.CLUSTER, Arrays.copyOf(payload, length));
+        return new Entry(1, RecordKind.CLUSTER, new UnsafeBuffer(payload, 0, length));
     }
 
     private static Entry raise(final int level) {
-        final ByteBuffer payload = ByteBuffer.allocate(Short.BYTES).order(LITTLE_ENDIAN);
-        return new Entry(1, RecordKind.LEVEL, payload.putShort((short) level).array());
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Short.BYTES]);
+        payload.putShort(0, (short) level, LITTLE_ENDIAN);
+        return new Entry(1, RecordKind.LEVEL, payload);
     }
 
     /** The invariants take these entries for requests that were never answered. */
@@ -104,7 +104,7 @@ final class OldLogs {
             final long number = simulation.nextRequestNumber();
             final byte[] payload = ClientPayload.create(number, random.below(MAX_PAYLOAD_BYTES), random.source());
             simulation.invariants().onRequest(new ClientRequest(ClientRequest.Kind.APPEND, number, 0, payload, 0, 0));
-            entries.add(new Entry(term, RecordKind.CLIENT, payload));
+            entries.add(new Entry(term, RecordKind.CLIENT, new UnsafeBuffer(payload)));
         }
         return entries;
     }
@@ -120,7 +120,7 @@ final class OldLogs {
         log.persistHardState(term, votedFor, false);
         final long timestampMs = simulation.node(1).clock().honestMs() - AGE_MS;
         for (final Entry entry : entries) {
-            final UnsafeBuffer payload = new UnsafeBuffer(entry.payload());
+            final UnsafeBuffer payload = entry.payload();
             log.appendEntry(entry.kind(), entry.term(), timestampMs, payload, 0, payload.capacity());
             log.onCommit(Math.min(commitIndex, log.lastIndex()));
         }
