@@ -49,7 +49,7 @@ final class CommandsTest {
 
         assertEquals(
                 List.of(new Reply.Failure("ERR unknown command 'WRONG'"), new Reply.Number(0)), send("WRONG", "LAST"));
-        assertEquals(List.of(new Reply.Array(List.of(new Reply.Number(1), new Reply.Number(2)))), send("LEVEL"));
+        assertEquals(List.of(new Reply.Array(List.of(new Reply.Number(12), new Reply.Number(13)))), send("LEVEL"));
     }
 
     @Test
