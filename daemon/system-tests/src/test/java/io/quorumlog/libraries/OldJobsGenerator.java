@@ -10,9 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.spi.ToolProvider;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,16 +52,16 @@ final class OldJobsGenerator extends VersionScenarios {
     void queues() throws IOException {
         final Driver celery = celery(PREVIOUS);
         leaveStartedTasks(celery);
-        final List<Driver> producers = new ArrayList<>();
+        final Map<Language, Driver> producers = new EnumMap<>(Language.class);
         for (final Language language : Language.values()) {
             leaveStartedJobs(language, "send");
-            producers.add(connect(language, PREVIOUS));
+            producers.put(language, connect(language, PREVIOUS));
         }
 
         celery.call("early.delay('ready'), late.apply_async(['due'], countdown=" + SOON_MS / 1000 + ")");
         celery.call("late.apply_async(['distant'], eta=datetime.fromisoformat('2100-01-01T00:00:00+00:00'))");
         for (final Language language : Language.values()) {
-            final Driver app = producers.get(language.ordinal());
+            final Driver app = Objects.requireNonNull(producers.get(language));
             app.call("sendOnce", language, "order-1 n=ready do=bytes:b b=0x00ff");
             app.call("sendIn", language, SOON_MS, "n=due");
             app.call("schedule", language, "distant", DISTANT_MS, "n=distant");
