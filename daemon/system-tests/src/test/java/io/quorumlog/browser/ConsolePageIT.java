@@ -45,8 +45,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a person does on the console's page. All tests share a cluster of three, which each of them leaves whole. */
+/**
+ * What a person does on the console's page. All tests share a cluster of three, which each of them leaves whole. They run alone,
+ * because Chromium aborts its requests whenever another test adds a network interface.
+ */
 @Tag("slow")
+@Tag("timing")
 final class ConsolePageIT {
     private static final Path PICTURES = Path.of("target/console");
     private static final Path JUDGE = Chromium.PACKAGES.resolve("axe-core/axe.min.js");
