@@ -307,10 +307,10 @@ groups:
           summary: "{{ $labels.instance }} has other users than {{ $value }} of the other members"
 
       - alert: QuorumlogCertificateExpires
-        # The node scales its warning time to the certificate's lifetime.
+        # The node scales its warning time to the certificate's lifetime, up to 14 days.
         expr: >-
-          quorumlog_tls_certificate_expiry_timestamp_seconds - time()
-          and quorumlog_tls_certificate_warning_timestamp_seconds <= time()
+          quorumlog_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          unless quorumlog_tls_certificate_warning_timestamp_seconds > time()
         labels:
           severity: warning
         annotations:
