@@ -88,6 +88,7 @@ final class BenchIT extends BenchScript {
                 "--tls-key=" + node.key(),
                 "--tls-clients=both",
                 "--users=" + users,
+                "--tls-peers=off",
                 "--anonymous=any")) {
             final String server = "127.0.0.1:" + cluster.address(1).getPort();
             for (final String pace : List.of("--rate=500", "--inflight=1", "--inflight=64")) {

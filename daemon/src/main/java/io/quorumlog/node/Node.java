@@ -12,12 +12,12 @@ import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.monitor.NodeMetrics;
 import io.quorumlog.node.notice.DamageAdvice;
-import io.quorumlog.node.notice.InsecurePortWarnings;
 import io.quorumlog.node.notice.LoopbackCheck;
 import io.quorumlog.node.notice.OriginMessages;
 import io.quorumlog.node.notice.RetentionLogger;
 import io.quorumlog.node.notice.ScrubLogger;
 import io.quorumlog.node.process.ProcessExit;
+import io.quorumlog.node.security.AccessCheck;
 import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
@@ -154,10 +154,11 @@ final class Node {
     private void startAndRun() throws IOException, CannotStartException {
         RemovedMarker.check(config.dataDir());
         RestoreMarker.check(config.dataDir());
-        assembly.checkTraceWritable();
-        assembly.checkReadOnlyHasData();
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();
+        AccessCheck.require(config, bindAddress);
+        assembly.checkTraceWritable();
+        assembly.checkReadOnlyHasData();
         final NodeIdentity identity = new NodeIdentity(config.nodeId(), config.membership());
         try (ListeningPorts ports = listeners.open(bindAddress);
                 EventLoop events = assembly.newLoop(bindAddress, ports)) {
@@ -171,7 +172,6 @@ final class Node {
                     config.dataDir(),
                     bindAddress.getHostAddress(),
                     assembly.durability());
-            InsecurePortWarnings.warn(config, bindAddress);
             LoopbackCheck.begin(config, bindAddress);
             if (config.isDataExpected()) {
                 FirstStart.check(config.dataDir());

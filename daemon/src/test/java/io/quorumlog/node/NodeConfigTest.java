@@ -224,7 +224,6 @@ final class NodeConfigTest {
             --tls-clients yes                              | tls-clients=yes: must be off, both or only
             --tls-clients both                             | tls-clients=both: needs tls-cert and tls-key
             --tls-peers only                               | tls-peers=only: needs tls-cert, tls-key and tls-ca
-            --tls-ca ca.crt                                | tls-ca=ca.crt: also turns on client authentication, but no client
             --users=                                       | users=: must be the name of a file
             --anonymous all                                | anonymous=all: must be any, local or none
             --anonymous none                               | anonymous=none: no client could log in; also set users or tls-ca

@@ -54,7 +54,8 @@ final class RightsMain implements Callable<Integer> {
                                 Stream.of("all append " + HASH),
                                 IntStream.range(0, USERS).mapToObj(RightsMain::line))
                         .toList());
-        try (LocalCluster cluster = LocalCluster.launch(3, "--users", users.toString(), "--anonymous", "any");
+        try (LocalCluster cluster = LocalCluster.launch(
+                        3, "--users", users.toString(), "--anonymous", "any", "--tls-peers", "off");
                 ClosedLoop limited = connect(cluster, "service-0");
                 ClosedLoop unlimited = connect(cluster, "all")) {
             final List<ProcessHandle> processes = cluster.processesFrom(cluster.awaitLeader());

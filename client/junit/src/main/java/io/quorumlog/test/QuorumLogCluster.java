@@ -66,7 +66,7 @@ public final class QuorumLogCluster
     private static final int SHUTDOWN_WAIT_SECONDS = 10;
 
     private final int size;
-    private final Map<String, String> settings = new LinkedHashMap<>(Map.of("warm-up", "off"));
+    private final Map<String, String> settings = new LinkedHashMap<>(Map.of("warm-up", "off", "tls-peers", "off"));
     private final List<String> users = new ArrayList<>(); // lines of the nodes' file
     private String user; // the first of them; null: the nodes serve everybody
     private String password;

@@ -9,6 +9,7 @@ import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A node's validated settings.
@@ -40,6 +41,7 @@ import java.util.List;
  * @param warmsUp whether a voter has the JVM compile a leader's code in advance
  * @param isSpinning whether the event loop busy-waits instead of blocking
  * @param trace the Raft trace file, or null if tracing is off
+ * @param explicit the settings that a flag or a variable has set
  */
 public record NodeConfig(
         int nodeId,
@@ -69,7 +71,8 @@ public record NodeConfig(
         Clients clients,
         boolean warmsUp,
         boolean isSpinning,
-        Path trace) {
+        Path trace,
+        Set<Setting> explicit) {
     /** The TLS settings. If either port uses TLS, the certificate and key are set. */
     public record Tls(TlsFiles files, TlsMode clients, TlsMode peers) {
         public boolean isUsed() {
@@ -99,6 +102,11 @@ public record NodeConfig(
     /** The membership that applies while the log is empty. */
     public Membership membership() {
         return isJoining ? Membership.joining(nodeId, cluster.membership().ids().toArray()) : cluster.membership();
+    }
+
+    /** Whether the operator has set a setting, even if only to its default. */
+    public boolean isSet(final Setting setting) {
+        return explicit.contains(setting);
     }
 
     /** This member. */

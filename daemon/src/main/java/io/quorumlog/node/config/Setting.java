@@ -102,7 +102,8 @@ public enum Setting {
             "MODE",
             "off",
             "TLS between members: off, both (TLS if the other member supports it) or only (TLS and a member"
-                    + " certificate are required)"),
+                    + " certificate are required); must be set if users or tls-ca is set, or if the node listens"
+                    + " beyond loopback"),
     USERS(
             "FILE",
             null,
@@ -113,7 +114,8 @@ public enum Setting {
             "WHO",
             null,
             "clients that are served without a password: any, local (on this machine) or none"
-                    + " (default: none if users or tls-ca is set, otherwise any)"),
+                    + " (default: none if users or tls-ca is set, otherwise any on loopback; beyond loopback, one"
+                    + " of the three settings is required)"),
     WARM_UP(
             "MODE",
             "on",

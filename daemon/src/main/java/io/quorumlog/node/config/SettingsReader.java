@@ -12,8 +12,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
 
 /** Reads each setting from its flag, its environment variable or its default, and validates it. */
@@ -24,6 +26,7 @@ public final class SettingsReader {
 
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
+    private final Set<Setting> explicit = EnumSet.noneOf(Setting.class);
 
     public SettingsReader(final CommandLine.ParseResult flags, final Map<String, String> environment) {
         for (final Setting setting : Setting.values()) {
@@ -31,6 +34,9 @@ public final class SettingsReader {
             final String variable = environment.get(setting.environmentVariable());
             final boolean isFromEnvironment = flag == null && variable != null;
             values.put(setting, flag != null ? flag : variable != null ? variable : setting.defaultValue());
+            if (flag != null || variable != null) {
+                explicit.add(setting);
+            }
             sources.put(
                     setting,
                     isFromEnvironment
@@ -95,7 +101,8 @@ public final class SettingsReader {
                 clients(),
                 choice(Setting.WARM_UP, "on", "off") == 0,
                 choice(Setting.IDLE, "backoff", "spin") == 1,
-                values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
+                values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"),
+                Set.copyOf(explicit));
     }
 
     private int maxLevel() {
@@ -303,12 +310,6 @@ public final class SettingsReader {
         }
         if (hasNoAuthentication && anonymous == AccessPolicy.Anonymous.NONE) {
             throw invalid(Setting.ANONYMOUS, "no client could log in; also set users or tls-ca");
-        }
-        if (users == null && !takesCertificates && anonymous == AccessPolicy.Anonymous.NONE) {
-            throw invalid(
-                    Setting.TLS_CA,
-                    "also turns on client authentication, but no client could log in while tls-clients is off;"
-                            + " set tls-clients=both, users or anonymous=any");
         }
         return new NodeConfig.Clients(users, anonymous, takesCertificates);
     }

@@ -30,7 +30,7 @@ final class AddressesIT {
         public List<String> arguments(final int id) {
             final List<String> arguments = new ArrayList<>(super.arguments(id));
             if (id == 3) {
-                arguments.addAll(List.of("--bind", "::"));
+                arguments.addAll(List.of("--bind", "::", "--anonymous", "any", "--tls-peers", "off"));
             }
             return arguments;
         }

@@ -3,9 +3,6 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.auth.Users;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -59,21 +56,7 @@ final class AnonymousIT {
         }
 
         askFromItsOwnMachine("READ 0\n", "*0\r\n");
-        assertEquals(List.of(warningOfPeerPort()), warnings());
-    }
-
-    @Test
-    void nodeWithUsersSaysThatItsPeerPortIsOpen() throws IOException {
-        final String line = "app read " + Users.hash(new byte[] {'x'});
-        cluster.setting("users", Files.writeString(cluster.directory().resolve("users"), line));
-        start();
-
-        assertEquals(List.of(warningOfPeerPort()), warnings());
-    }
-
-    private String warningOfPeerPort() {
-        return "tls-peers=off: anyone who can reach port " + cluster.peerPort(1)
-                + " can impersonate a member; set tls-peers=only to prevent this";
+        assertEquals(List.of(), warnings());
     }
 
     private List<String> warnings() {
@@ -86,17 +69,14 @@ final class AnonymousIT {
     }
 
     @Test
-    void nodeThatServesEverybodySaysWhoTheyAre() {
+    void nodeOnATrustedNetworkServesEverybodyWithoutAWarning() {
+        cluster.setting("anonymous", "any").setting("tls-peers", "off");
         start();
 
         try (RespClient client = cluster.client(1)) {
             assertEquals("PONG", client.call("PING"));
         }
 
-        assertEquals(
-                List.of("neither users nor tls-ca is set: anyone who can reach ports " + cluster.peerPort(1) + " and "
-                        + cluster.clientPort(1) + " on 0.0.0.0 can read and modify the log; set one of them, or keep"
-                        + " both ports inside a trusted network"),
-                warnings());
+        assertEquals(List.of(), warnings());
     }
 }

@@ -80,6 +80,11 @@ public class NetworkCluster extends ProcessCluster {
     }
 
     @Override
+    boolean listensBeyondLoopback() {
+        return true;
+    }
+
+    @Override
     String memberHost(final int id) {
         return isNamed ? "member-" + id : host(id);
     }

@@ -267,6 +267,13 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         all.put("data-dir", dataDir(id).toString());
         all.putAll(settings);
         all.putAll(nodeSettings.getOrDefault(id, Map.of()));
+        // A test trusts its own network, unless it says otherwise.
+        if (all.containsKey("users") || all.containsKey("tls-ca")) {
+            all.putIfAbsent("tls-peers", "off");
+        } else if (listensBeyondLoopback()) {
+            all.putIfAbsent("tls-peers", "off");
+            all.putIfAbsent("anonymous", "any");
+        }
         final List<String> arguments = new ArrayList<>();
         all.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
         return arguments;
@@ -377,6 +384,10 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     /** Where a node listens. */
     String host(final int id) {
         return "127.0.0.1";
+    }
+
+    boolean listensBeyondLoopback() {
+        return false;
     }
 
     /** How the setting {@code cluster} calls the place where a node listens. */

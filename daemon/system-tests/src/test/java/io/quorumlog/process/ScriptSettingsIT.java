@@ -170,7 +170,7 @@ final class ScriptSettingsIT extends ScriptFixture {
         ProcessCluster.untilTrue("the status to show the leader", () -> "leader".equals(field(1, "role")));
     }
 
-    /** What a node that runs has of its settings in its environment, but for the one that each gets. */
+    /** What a node that runs has of its settings in its environment, but for those that each gets. */
     private Map<String, String> settingsOf(final int id) throws IOException {
         final String pid =
                 Files.readString(clone.resolve("data/node-" + id + "/pid")).trim();
@@ -182,7 +182,20 @@ final class ScriptSettingsIT extends ScriptFixture {
             }
         }
         assertEquals("auto", settings.remove("QUORUMLOG_INITIAL_COMPACTION"));
+        assertEquals("off", settings.remove("QUORUMLOG_TLS_PEERS"));
         return settings;
+    }
+
+    @Test
+    @Tag("slow")
+    void theScriptDoesNotTrustANetworkOnTheUsersBehalf() {
+        environment.put("QUORUMLOG_BIND", "0.0.0.0");
+
+        final Outcome started = run(List.of("cluster", "start", "1"));
+
+        assertEquals(2, started.status(), started.output());
+        assertTrue(started.output().contains("set anonymous=any and tls-peers=off"), started.output());
+        assertFalse(Files.exists(clone.resolve("data/settings-1")));
     }
 
     @Test

@@ -33,6 +33,8 @@ final class SettingsIT {
             RIGHT --nosuch x                                          | --nosuch x: unknown flag
             RIGHT --durability maybe                                  | durability=maybe: must be fsync or page-cache
             RIGHT --election-timeout-ms 60                            | election-timeout-ms=60: must be at least twice
+            RIGHT --bind 0.0.0.0                                      | anyone who can reach client port 6500 on 0.0.0.0
+            RIGHT --bind 0.0.0.0 --anonymous local                    | anyone who can reach peer port 5500 on 0.0.0.0
             """)
     void aWrongSettingEndsTheProcessWithOneLineAndStatusTwo(final String flags, final String expected)
             throws Exception {
