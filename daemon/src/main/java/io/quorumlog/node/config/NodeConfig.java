@@ -8,7 +8,6 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -33,7 +32,6 @@ import java.util.Set;
  * @param gathering how this node gathers scattered messages while it leads
  * @param isReadOnly whether this only member refuses changes, and makes none of its own
  * @param retained the retention limits
- * @param warnings warnings about values that are valid but probably unintended
  * @param maxLevel the highest feature level that this member agrees to
  * @param http the address for health checks and metrics, or null if disabled
  * @param tls the TLS settings of both ports
@@ -64,7 +62,6 @@ public record NodeConfig(
         ForwardMode forwardMode,
         boolean isReadOnly,
         Retained retained,
-        List<String> warnings,
         int maxLevel,
         HostPort http,
         Tls tls,

@@ -10,7 +10,6 @@ import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -67,6 +66,8 @@ public final class SettingsReader {
                     Setting.ELECTION_TIMEOUT_MS,
                     "must be at least twice heartbeat-ms (" + heartbeatMs + "); try " + 6 * heartbeatMs);
         }
+        requireUnit(Setting.RETAIN_MS, PLAUSIBLE_RETAIN_MS, "s", "ms");
+        requireUnit(Setting.RETAIN_FREE_BYTES, PLAUSIBLE_FREE_BYTES, "GB", "B");
         return new NodeConfig(
                 nodeId,
                 cluster,
@@ -94,7 +95,6 @@ public final class SettingsReader {
                         limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),
                         limit(Setting.RETAIN_FREE_BYTES, Units.SIZE, 1)),
-                warnings(),
                 maxLevel(),
                 http(self),
                 tls(),
@@ -167,19 +167,15 @@ public final class SettingsReader {
         return number;
     }
 
-    private List<String> warnings() {
-        final List<String> warnings = new ArrayList<>();
-        final long ms = WholeNumber.parse(required(Setting.RETAIN_MS));
-        if (ms > 0 && ms < PLAUSIBLE_RETAIN_MS) {
-            warnings.add("retain-ms=" + ms + " is only " + ms / 1000 + " seconds; if you meant another unit, write "
-                    + Units.DURATION.example());
+    /** Refuses a number without a unit that is so small that it was probably meant in another unit. */
+    private void requireUnit(final Setting setting, final long plausible, final String otherUnit, final String unit) {
+        final long number = WholeNumber.parse(required(setting));
+        if (number > 0 && number < plausible) {
+            throw invalid(
+                    setting,
+                    "needs a unit, because a number below " + plausible + " may be meant in another one; write, for"
+                            + " example, " + number + otherUnit + " or " + number + unit);
         }
-        final long bytes = WholeNumber.parse(required(Setting.RETAIN_FREE_BYTES));
-        if (bytes > 0 && bytes < PLAUSIBLE_FREE_BYTES) {
-            warnings.add("retain-free-bytes=" + bytes + " is only " + bytes
-                    + " bytes; if you meant another unit, write " + Units.SIZE.example());
-        }
-        return warnings;
     }
 
     /** Returns the position of the setting's value in {@code allowed}. */

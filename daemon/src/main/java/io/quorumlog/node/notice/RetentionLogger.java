@@ -20,7 +20,6 @@ public final class RetentionLogger {
                 limits.bytes(),
                 limits.ms(),
                 limits.freeBytes());
-        config.warnings().forEach(LOG::warn);
         if (limits.bytes() > disk.totalBytes()) {
             LOG.warn(
                     "retain-bytes is {}, but the disk has only {} bytes: the log can't reach that size",

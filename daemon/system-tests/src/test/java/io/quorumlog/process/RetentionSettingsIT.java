@@ -91,12 +91,11 @@ final class RetentionSettingsIT {
     @Test
     void newClusterWithoutItsLastMemberHasTheNewestLevelAndRetentionWaits() {
         cluster.withShortElectionTimeout();
-        cluster.setting("retain-bytes", LIMIT).setting("retain-free-bytes", 10);
+        cluster.setting("retain-bytes", LIMIT);
         cluster.start(1);
         cluster.start(2);
         final int leader = cluster.awaitLeader();
         cluster.awaitLevel(Level.NEWEST);
-        awaitLine(leader, "WARN retain-free-bytes=10 is only 10 bytes");
         awaitLine(leader, "WARN retention waits for the settings of member 3");
     }
 
