@@ -39,8 +39,6 @@ type Member = AnsweringMember | SilentMember;
 interface ClusterEvent {
     /** Whether nodes can be killed, paused, resumed and restarted from here. */
     demo: boolean;
-    /** Whether they could be, had the page been opened with its key. */
-    needsKey?: true;
     /** The user has the role streams. */
     restricted?: true;
     members: Member[];

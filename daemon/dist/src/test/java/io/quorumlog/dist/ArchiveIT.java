@@ -221,11 +221,11 @@ final class ArchiveIT {
                         "web",
                         "--port",
                         "" + port),
-                Map.of());
+                Map.of("QUORUMLOG_CONSOLE_KEY", "k".repeat(32)));
 
         final String line = new BufferedReader(new InputStreamReader(node.getInputStream())).readLine();
 
-        final String address = "http://127.0.0.1:" + port;
+        final String address = "http://127.0.0.1:" + port + "/#" + "k".repeat(32);
         assertEquals("The console: " + address + "  (press Ctrl+C to stop)", line);
         try (InputStream page = URI.create(address).toURL().openStream()) {
             assertTrue(new String(page.readAllBytes()).toLowerCase(Locale.ROOT).startsWith("<!doctype html>"));

@@ -26,6 +26,7 @@ public final class UnknownVariables {
             Setting.VARIABLE_PREFIX + "USER",
             Setting.VARIABLE_PREFIX + "PASSWORD",
             Setting.VARIABLE_PREFIX + "TLS",
+            Setting.VARIABLE_PREFIX + "CONSOLE_KEY",
             Setting.VARIABLE_PREFIX + "OUTBOX_URL",
             Setting.VARIABLE_PREFIX + "OUTBOX_SCHEMA",
             Setting.VARIABLE_PREFIX + "SERVERS");

@@ -60,6 +60,7 @@ final class UnknownVariablesTest {
         environment.putAll(Map.of("QUORUMLOG_USER", "app", "QUORUMLOG_PASSWORD", "x", "QUORUMLOG_TLS", "yes"));
         environment.put("QUORUMLOG_OUTBOX_URL", "postgresql://localhost/shop");
         environment.put("QUORUMLOG_OUTBOX_SCHEMA", "tenant");
+        environment.put("QUORUMLOG_CONSOLE_KEY", "x");
 
         assertEquals(List.of(), UnknownVariables.in(environment));
     }

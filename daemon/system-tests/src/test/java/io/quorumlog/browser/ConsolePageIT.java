@@ -289,16 +289,21 @@ final class ConsolePageIT {
     }
 
     @Test
-    void aPageWithoutTheKeySaysWhyButtonsAreMissing() {
-        assertThat(page.locator("#key-note")).isHidden();
+    void aBrowserKeepsTheKeyAndShowsNothingWithoutIt() {
+        final Page secondTab = page.context().newPage();
+        secondTab.navigate(clone.address().replaceFirst("#.*", ""));
+        assertThat(secondTab.locator("#facts")).containsText(ALL_ANSWER);
+        secondTab.close();
 
-        page.evaluate("sessionStorage.clear()");
+        page.evaluate("localStorage.clear()");
         isFailureExpected = true;
         page.reload();
 
-        assertThat(page.locator("#key-note")).containsText("opened without its key");
-        assertThat(page.locator("#key-note")).isVisible();
+        assertThat(page.locator("#facts")).containsText("the access key is missing or wrong");
         assertThat(button("Kill: node 1")).isHidden();
+
+        page.navigate(clone.address());
+        assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
     }
 
     @Test

@@ -160,8 +160,8 @@ final class ScheduledJobsIT {
                 Version.TODAY.script("client", List.of("--servers", cluster.servers(), "web", "--port", port));
         try (ClientProcess process =
                 new ClientProcess("web", web, cluster.directory().resolve("web.out"))) {
-            process.awaitLine(1);
-            final Page page = new Page("http://127.0.0.1:" + port);
+            final String key = process.awaitLine(1).replaceAll(".*#(\\w+).*", "$1");
+            final Page page = new Page("http://127.0.0.1:" + port, key);
             assertMatches("\"keyField\"", page.send("GET", "/groups?"));
             assertMatches("\"dueMs\":\\d+,\"rule\":\"cron 0 9 .*\"key\".*2-0.*3-0", page.send("GET", "/scheduled?"));
             assertMatches("^200 (?!.*[13]-0).*2-0", page.send("GET", "/scheduled?text=cart&"));
@@ -185,10 +185,12 @@ final class ScheduledJobsIT {
         private final HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         private final String origin;
+        private final String key;
         private final String token;
 
-        Page(final String origin) throws Exception {
+        Page(final String origin, final String key) throws Exception {
             this.origin = origin;
+            this.key = key;
             try (Stream<String> events = http.send(request("/events").build(), HttpResponse.BodyHandlers.ofLines())
                     .body()) {
                 token = events.filter(line -> line.contains("\"token\""))
@@ -199,7 +201,9 @@ final class ScheduledJobsIT {
         }
 
         private HttpRequest.Builder request(final String path) {
-            return HttpRequest.newBuilder(URI.create(origin + path)).timeout(ProcessCluster.PATIENCE);
+            return HttpRequest.newBuilder(URI.create(origin + path))
+                    .header("X-Quorumlog-Key", key)
+                    .timeout(ProcessCluster.PATIENCE);
         }
 
         String send(final String method, final String path) throws Exception {

@@ -95,7 +95,8 @@ public final class ClientMain {
             if (!words.isEmpty() && Words.command(words).equals(UserCommand.NAME)) {
                 throw new Options.Ends(UserCommand.run(Words.texts(words.subList(1, words.size())), errors), 0);
             }
-            WebCommand web = isWeb(words) ? WebCommand.parse(Words.texts(words.subList(1, words.size()))) : null;
+            WebCommand web =
+                    isWeb(words) ? WebCommand.parse(Words.texts(words.subList(1, words.size())), environment) : null;
             if (options.writer() != null && (!words.isEmpty() || isTerminal)) {
                 throw Options.wrong("--writer needs commands from a file or a pipe on standard input");
             }

@@ -13,17 +13,12 @@ final class ClusterEvent {
 
     private final ClusterWatch cluster;
     private final BooleanSupplier isDemo;
-    private final boolean hasKey;
     private byte[] json;
     private byte[] withoutTimes;
     private long madeMs;
 
-    /**
-     * @param isDemo whether the console can kill and restart the members.
-     * @param hasKey whether the page may ask for that.
-     */
-    ClusterEvent(ClusterWatch cluster, BooleanSupplier isDemo, boolean hasKey) {
-        this.hasKey = hasKey;
+    /** @param isDemo whether the console can kill and restart the members. */
+    ClusterEvent(ClusterWatch cluster, BooleanSupplier isDemo) {
         this.cluster = cluster;
         this.isDemo = isDemo;
     }
@@ -42,11 +37,7 @@ final class ClusterEvent {
 
     private byte[] json(long nowMs) {
         return JsonText.object(object -> {
-            boolean isLocal = isDemo.getAsBoolean();
-            object.writeBooleanField("demo", isLocal && hasKey);
-            if (isLocal && !hasKey) {
-                object.writeBooleanField("needsKey", true);
-            }
+            object.writeBooleanField("demo", isDemo.getAsBoolean());
             if (cluster.isRestricted()) {
                 object.writeBooleanField("restricted", true);
             }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * The cluster that {@code scripts/cluster start} made in this clone. The page may kill its nodes, pause and restart
- * them, which no client port allows. So this needs a key: other people of this machine reach the console, too.
+ * them, which no client port allows.
  */
 final class DemoCluster {
     private static final int MAX_ID = 99;
@@ -48,7 +48,7 @@ final class DemoCluster {
                 : null;
     }
 
-    /** What a page must have to use it: 32 hexadecimal digits, the same for as long as the cluster has data. */
+    /** The default access key: 32 hexadecimal digits, the same for as long as the cluster has data. */
     String key() {
         return key;
     }

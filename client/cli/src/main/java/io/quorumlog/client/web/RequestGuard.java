@@ -15,15 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which requests are answered. If the cluster serves everybody, whoever reaches the console may do what it does.
- * But a page of another site, open in the same browser, reaches it as well, and must neither read nor change anything.
+ * Decides which requests are answered. Other users and machines may reach the console, and so may a page of another site
+ * that is open in the same browser. None of them must read or change anything.
  *
  * <ul>
  *   <li>{@code Host} must be a name of ours. A foreign name that was made to lead to this machine is none.
  *   <li>{@code Origin}, where it is sent, must be that same host. A POST must send it.
  *   <li>A POST needs the token, which only a page of ours can have read: no answer allows another origin to read it.
- *   <li>If the console has logged in at the cluster, all but the page's own files needs the key. Other users of the
- *       machine have no password, and reach the console.
+ *   <li>Everything but the page's own files needs the access key.
  *   <li>What {@code Sec-Fetch-Site} says comes from another site is refused, but for a link to the page itself.
  * </ul>
  */
@@ -37,20 +36,17 @@ final class RequestGuard {
     private final int port;
     private final String token = randomText();
     private final String key;
-    private final boolean needsKey;
 
     /**
      * @param allowedNames by which the console may be called, beside those of this machine.
-     * @param key what a request must have for the demo cluster; null if there is none.
-     * @param needsKey whether it must have that for all.
+     * @param key the access key.
      */
-    RequestGuard(Collection<String> allowedNames, int port, String key, boolean needsKey) {
+    RequestGuard(Collection<String> allowedNames, int port, String key) {
         this.names = Stream.concat(LOCAL_NAMES.stream(), allowedNames.stream())
                 .map(RequestGuard::name)
                 .collect(Collectors.toUnmodifiableSet());
         this.port = port;
         this.key = key;
-        this.needsKey = needsKey;
     }
 
     /** 128 random bits as 32 hexadecimal digits. */
@@ -80,17 +76,14 @@ final class RequestGuard {
         if (isForeign(request)) {
             throw new Refusal(403, "refused: the request comes from another site");
         }
-        if (needsKey && !PageFiles.isName(request.path()) && !hasKey(request)) {
-            throw new Refusal(403, "refused: open the full URL that scripts/client web printed");
+        if (!PageFiles.isName(request.path()) && !isSame(key, request.header("X-Quorumlog-Key"))) {
+            throw new Refusal(
+                    403,
+                    "refused: the access key is missing or wrong; open the full URL that the console printed at its start");
         }
         if (isPost && !isSame(token, request.header("X-Quorumlog-Token"))) {
             throw new Refusal(403, "refused: the console was restarted; reload the page");
         }
-    }
-
-    /** Whether the request has the key. */
-    boolean hasKey(Request request) {
-        return key != null && isSame(key, request.header("X-Quorumlog-Key"));
     }
 
     /** A link on another site may lead to the page: it can't be framed, and another site sees nothing of it. */

@@ -131,8 +131,7 @@ final class Routes {
             throw new Refusal(503, "too many pages are open");
         }
         try (OutputStream out = request.begin("text/event-stream")) {
-            ClusterEvent members =
-                    new ClusterEvent(cluster, () -> demo != null && demo.isWatched(cluster), guard.hasKey(request));
+            ClusterEvent members = new ClusterEvent(cluster, () -> demo != null && demo.isWatched(cluster));
             List<EventStream.Kind> kinds = List.of(
                     new EventStream.Kind("cluster", 250, members::newest),
                     new EventStream.Kind("figures", 500, new Figures.ForPage(figures)::newest),
@@ -192,11 +191,8 @@ final class Routes {
     }
 
     private void command(Request request, String action, int node) throws IOException, Refusal, InterruptedException {
-        if (demo == null || !guard.hasKey(request) || !demo.isWatched(cluster)) {
-            throw new Refusal(
-                    403,
-                    "refused: this action requires the full URL that scripts/client web printed, and nodes that"
-                            + " scripts/cluster started on this machine");
+        if (demo == null || !demo.isWatched(cluster)) {
+            throw new Refusal(403, "refused: this action requires nodes that scripts/cluster started on this machine");
         }
         demo.run(action, node);
         request.answer(json -> {});

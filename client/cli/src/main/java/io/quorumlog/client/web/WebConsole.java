@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,9 +42,15 @@ public final class WebConsole implements AutoCloseable {
      * @param servers nodes to ask first, {@code host:port} each.
      * @param access who the console is at these nodes.
      * @param scripts the folder of {@code scripts/cluster}, whose nodes the page may kill and restart; null: none.
+     * @param key the access key; null: the console chooses one.
      */
     public record Settings(
-            InetSocketAddress address, Collection<String> names, List<String> servers, Access access, Path scripts) {}
+            InetSocketAddress address,
+            Collection<String> names,
+            List<String> servers,
+            Access access,
+            Path scripts,
+            String key) {}
 
     private final HttpServer server;
     private final ThreadPoolExecutor threads;
@@ -51,7 +58,7 @@ public final class WebConsole implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "console-helper"));
     private final ClusterWatch cluster;
     private final ConsoleClient client;
-    private final String key; // null: the address has none
+    private final String key;
 
     /**
      * Listens, and answers from now on.
@@ -65,8 +72,7 @@ public final class WebConsole implements AutoCloseable {
         server = HttpServer.create(settings.address(), 0);
         boolean isLocal = server.getAddress().getAddress().isLoopbackAddress();
         DemoCluster demo = isLocal ? DemoCluster.find(settings.scripts(), settings.servers()) : null;
-        boolean isSomebody = settings.access().isSomebody();
-        key = demo != null ? demo.key() : isSomebody ? RequestGuard.randomText() : null;
+        key = Objects.requireNonNullElseGet(settings.key(), demo == null ? RequestGuard::randomText : demo::key);
         cluster = new ClusterWatch(settings.servers(), settings.access());
         this.client = new ConsoleClient(cluster, client, settings.servers(), clients);
         NewestEntries newest = new NewestEntries(cluster, new EntryPages(this.client));
@@ -78,7 +84,7 @@ public final class WebConsole implements AutoCloseable {
         helper.scheduleWithFixedDelay(readers::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
         List<String> names = new ArrayList<>(settings.names());
         names.add(inUrl(server.getAddress().getAddress()));
-        RequestGuard guard = new RequestGuard(names, port(), key, isSomebody);
+        RequestGuard guard = new RequestGuard(names, port(), key);
         Routes routes = new Routes(guard, this.client, cluster, newest, figures, demo);
         // Requests beyond these wait; there are no more of them than connections.
         threads = new ThreadPoolExecutor(
@@ -116,13 +122,13 @@ public final class WebConsole implements AutoCloseable {
     }
 
     /**
-     * Where a browser of this machine finds it. Who has this address may do what the console may at a guarded cluster,
+     * Where a browser of this machine finds it. Who has this address may do what the console may at the cluster,
      * and kill and restart the demo cluster's nodes.
      */
     public String url() {
         InetAddress address = server.getAddress().getAddress();
         String host = address.isAnyLocalAddress() ? "127.0.0.1" : inUrl(address);
-        return "http://" + host + ":" + port() + (key == null ? "" : "/#" + key);
+        return "http://" + host + ":" + port() + "/#" + key;
     }
 
     private static String inUrl(InetAddress address) {

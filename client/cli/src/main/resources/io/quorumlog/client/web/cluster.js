@@ -11,9 +11,8 @@ export const roleOf = member => member.learner && member.role === 'follower' ? '
 
 export class Cluster {
     /** @param {ClusterEvent} event */
-    constructor({demo, needsKey, members}) {
+    constructor({demo, members}) {
         this.isDemo = demo;
-        this.needsKey = needsKey ?? false;
         this.members = members;
         this.answering = members.filter(m => m.answers);
         this.silent = members.filter(m => !m.answers);

@@ -106,7 +106,6 @@ export class Members {
     show(cluster, figures) {
         const rows = new Map(cluster.members.map(m => [keyOf(m), this.#rows.get(keyOf(m)) ?? new MemberRow(m.id, verb => m.id !== null && this.act(m.id, verb))]));
         this.#rows = rows;
-        $('key-note').hidden = !cluster.needsKey;
         arrange($('members'), [...rows.values()].map(row => row.node));
         cluster.members.forEach(m => rows.get(keyOf(m))?.show(m, cluster, figures[String(m.id)] ?? {}));
     }

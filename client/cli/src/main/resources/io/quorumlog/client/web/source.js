@@ -30,10 +30,10 @@ const SILENCE_MS = 5000;
 
 /** @typedef {{entry?: Entry, reached?: number, end?: 'all' | 'trimmed' | 'hits' | 'time', next?: number}} SearchLine */
 
-/** Where the address has a key behind #, the page keeps it, and takes it out of sight. */
+/** Where the address has a key behind #, the browser keeps it for all tabs, and the page takes it out of sight. */
 function takeKey() {
-    if (/^#[0-9a-f]{32}$/.test(location.hash)) {
-        sessionStorage.setItem('key', location.hash.slice(1));
+    if (/^#[\w-]{32,}$/.test(location.hash)) {
+        localStorage.setItem('key', location.hash.slice(1));
         history.replaceState(null, '', location.pathname + location.search);
         return true;
     }
@@ -42,7 +42,7 @@ function takeKey() {
 
 /** What shows that this page may ask. @returns {Record<string, string>} */
 function keyHeader() {
-    const key = sessionStorage.getItem('key');
+    const key = localStorage.getItem('key');
     return key ? {'X-Quorumlog-Key': key} : {};
 }
 
@@ -353,7 +353,7 @@ const NOTHING = {status: 0, text: '', index: 0, micros: 0, last: 0};
 export function payloadLink(index, label) {
     const link = make('a', {href: `entries/${index}/payload`, download: `entry-${index}`}, label);
     link.addEventListener('click', event => {
-        if (link.protocol !== 'blob:' && sessionStorage.getItem('key')) {
+        if (link.protocol !== 'blob:') {
             event.preventDefault(); // The browser would ask without the key.
             fetchLinked(link).catch(error => put(link, String(error.message)));
         }

@@ -876,12 +876,14 @@ class ClientMainTest {
 
     @Test
     void consoleRunsUntilItIsInterrupted() throws Exception {
+        String key = "a-Fixed_key-0123456789-0123456789";
+        environment.put("QUORUMLOG_CONSOLE_KEY", key);
         int port = freePort();
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Thread console = new Thread(
                 () -> status.complete(command("web", "--port", String.valueOf(port), "--allow-host", "a.example")));
         console.start();
-        String address = "http://127.0.0.1:" + port;
+        String address = "http://127.0.0.1:" + port + "/#" + key;
         await().until(() -> output().equals("The console: " + address + "  (press Ctrl+C to stop)\n"));
 
         try (InputStream page = URI.create(address).toURL().openStream()) {
@@ -890,6 +892,16 @@ class ClientMainTest {
         console.interrupt();
 
         assertEquals(0, status.get(10, TimeUnit.SECONDS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0123456789012345678901234567890", "0123456789 0123456789 0123456789"})
+    void consoleRefusesAnUnfitKeyWithoutShowingIt(String key) {
+        environment.put("QUORUMLOG_CONSOLE_KEY", key);
+
+        assertEquals(2, command("web"));
+        assertTrue(errors().startsWith("client: QUORUMLOG_CONSOLE_KEY must have at least 32 characters"), errors());
+        assertFalse(errors().contains("0123"), errors());
     }
 
     private static int freePort() throws IOException {

@@ -32,15 +32,14 @@ final class Browser {
         with("Host", "localhost:" + port);
     }
 
-    /** A page of the console: it has the token. */
-    static Browser page(int port) throws IOException {
-        return page(port, null);
+    /** A browser that has the key from the address that the console prints. */
+    static Browser of(WebConsole console) {
+        return new Browser(console.port()).with("X-Quorumlog-Key", console.url().replaceFirst(".*/#", ""));
     }
 
-    /** A page that was opened with a key behind its address. */
-    static Browser page(int port, String key) throws IOException {
-        Browser browser =
-                new Browser(port).with("Origin", "http://localhost:" + port).with("X-Quorumlog-Key", key);
+    /** A page of the console: it has the key and the token. */
+    static Browser page(WebConsole console) throws IOException {
+        Browser browser = of(console).with("Origin", "http://localhost:" + console.port());
         try (Stream stream = browser.events()) {
             String hello = stream.next("hello", data -> true);
             return browser.with("X-Quorumlog-Token", hello.replaceAll(".*\"token\":\"([0-9a-f]{32})\".*", "$1"));

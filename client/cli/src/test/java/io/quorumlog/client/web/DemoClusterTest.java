@@ -30,6 +30,7 @@ class DemoClusterTest {
     private final QuorumLogClient client = QuorumLogClient.connect(node.address());
     private Process process; // stands for the node's
     private WebConsole console;
+    private String fixedKey;
 
     @BeforeEach
     void makeClone() throws IOException {
@@ -78,7 +79,8 @@ class DemoClusterTest {
                         List.of(),
                         List.of(node.address()),
                         Access.ANONYMOUS,
-                        clone.resolve("scripts")),
+                        clone.resolve("scripts"),
+                        fixedKey),
                 client);
         return console;
     }
@@ -99,7 +101,7 @@ class DemoClusterTest {
     @Test
     void pageWithTheKeyKillsAndRestartsNodes() throws IOException {
         start();
-        Browser page = Browser.page(console.port()).with("X-Quorumlog-Key", key());
+        Browser page = Browser.page(console);
         try (Browser.Stream stream = page.events()) {
             stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
         }
@@ -122,7 +124,7 @@ class DemoClusterTest {
                 clone.resolve("data/cluster"),
                 "nodes=1\nclient_port=" + port() + "\npeer_port=5500\nlast_id=12\nmembers=1\njoining=12\n");
         start();
-        Browser page = Browser.page(console.port()).with("X-Quorumlog-Key", key());
+        Browser page = Browser.page(console);
         try (Browser.Stream stream = page.events()) {
             stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
         }
@@ -132,18 +134,19 @@ class DemoClusterTest {
     }
 
     @Test
-    void pageWithoutTheKeyMayOnlyDoWhatAnyProgramMay() throws IOException {
+    void fixedKeyReplacesTheKeptOne() throws IOException {
         start();
-        for (String key : new String[] {null, "0".repeat(32), ""}) {
-            Browser page = Browser.page(console.port()).with("X-Quorumlog-Key", key);
+        String kept = key();
+        fixedKey = "k".repeat(32);
+        start();
 
-            assertEquals(403, page.post("/nodes/1/kill", "").status());
-            assertEquals(200, page.post("/append", "x").status());
-            try (Browser.Stream stream = page.events()) {
-                stream.next(
-                        "cluster", data -> data.startsWith("{\"demo\":false,") && data.contains("\"answers\":true"));
-            }
-        }
+        assertEquals(fixedKey, key());
+        assertEquals(
+                403,
+                Browser.page(console)
+                        .with("X-Quorumlog-Key", kept)
+                        .post("/nodes/1/kill", "")
+                        .status());
         assertEquals(List.of(), told());
     }
 
@@ -163,7 +166,7 @@ class DemoClusterTest {
     @Test
     void killedClusterCanStillBeRestarted() throws IOException {
         start();
-        Browser page = Browser.page(console.port()).with("X-Quorumlog-Key", key());
+        Browser page = Browser.page(console);
         try (Browser.Stream stream = page.events()) {
             stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
             process.destroyForcibly();
@@ -177,18 +180,25 @@ class DemoClusterTest {
     @Test
     void otherClustersAreLeftAlone() throws IOException {
         writeCluster(port() == 1025 ? 1026 : port() - 1);
-        assertEquals("http://127.0.0.1:" + start().port(), console.url(), "the clone's cluster has other ports");
+        assertKillsNothing(start());
 
         writeCluster(port());
         process.destroyForcibly().onExit().join();
-        assertEquals("http://127.0.0.1:" + start().port(), console.url(), "the clone's cluster does not run");
+        assertKillsNothing(start());
     }
 
     @Test
     void consoleForOtherMachinesKillsNothing() throws IOException {
-        start(InetAddress.getByName("0.0.0.0"));
+        assertKillsNothing(start(InetAddress.getByName("0.0.0.0")));
+    }
 
-        assertEquals("http://127.0.0.1:" + console.port(), console.url());
+    private void assertKillsNothing(WebConsole started) throws IOException {
+        Browser page = Browser.page(started);
+        try (Browser.Stream stream = page.events()) {
+            stream.next("cluster", data -> data.startsWith("{\"demo\":false,") && data.contains("\"answers\":true"));
+        }
+        assertEquals(403, page.post("/nodes/1/kill", "").status());
+        assertEquals(List.of(), told());
     }
 
     /** The ports are the clone's, but behind one of them somebody else's node answers by now. */
@@ -196,12 +206,7 @@ class DemoClusterTest {
     void membersMustBeTheClonesOwn() throws IOException {
         start();
         node.withMembers(node.address(), "127.0.0.1:1");
-        Browser page = Browser.page(console.port()).with("X-Quorumlog-Key", key());
 
-        try (Browser.Stream stream = page.events()) {
-            stream.next("cluster", data -> data.startsWith("{\"demo\":false,") && data.contains("\"answers\":true"));
-        }
-        assertEquals(403, page.post("/nodes/1/kill", "").status());
-        assertEquals(List.of(), told());
+        assertKillsNothing(console);
     }
 }

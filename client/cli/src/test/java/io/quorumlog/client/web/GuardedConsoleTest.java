@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A console that has logged in at a cluster: others who reach it have not. */
+/** A console that has logged in at a cluster. */
 @Timeout(60)
 class GuardedConsoleTest {
     private final FakeNode node = new FakeNode().serveOnly("ops", "secret");
@@ -39,13 +39,14 @@ class GuardedConsoleTest {
                         List.of(),
                         List.of(node.address()),
                         Access.ANONYMOUS.withUser("ops", password),
+                        null,
                         null),
                 client);
     }
 
     /** A page that was opened at the address that the console prints. */
     private Browser page() throws IOException {
-        return Browser.page(console.port(), console.url().replaceFirst(".*/#", ""));
+        return Browser.page(console);
     }
 
     @Test
@@ -60,24 +61,6 @@ class GuardedConsoleTest {
         assertEquals(200, page.post("/append", "x").status());
         assertEquals("x", page.get("/entries/1/payload").body());
         assertEquals(403, page.post("/nodes/1/kill", "").status());
-    }
-
-    @Test
-    void whoHasNotTheKeySeesThePageAndNothingOfTheCluster() throws IOException {
-        start("secret");
-        node.log().add("x");
-
-        for (String key : new String[] {null, "", "0".repeat(32)}) {
-            Browser other = new Browser(console.port()).with("X-Quorumlog-Key", key);
-            assertEquals(200, other.get("/").status());
-            assertEquals(200, other.get("/main.js").status());
-            for (String path : List.of("/events", "/entries?from=1", "/search?text=x", "/entries/1/payload")) {
-                Browser.Answer answer = other.get(path);
-                assertEquals(403, answer.status(), path);
-                assertEquals(
-                        "{\"text\":\"refused: open the full URL that scripts/client web printed\"}", answer.body());
-            }
-        }
     }
 
     @Test

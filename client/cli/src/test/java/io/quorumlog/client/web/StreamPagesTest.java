@@ -36,7 +36,8 @@ class StreamPagesTest {
     StreamPagesTest() throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         console = new WebConsole(
-                new WebConsole.Settings(address, List.of(), List.of(node.address()), Access.ANONYMOUS, null), client);
+                new WebConsole.Settings(address, List.of(), List.of(node.address()), Access.ANONYMOUS, null, null),
+                client);
     }
 
     @AfterEach
@@ -93,7 +94,7 @@ class StreamPagesTest {
     }
 
     private String get(String path) throws IOException {
-        Browser.Answer answer = new Browser(console.port()).get(path);
+        Browser.Answer answer = Browser.of(console).get(path);
         assertEquals(200, answer.status(), answer.body());
         return answer.body();
     }
@@ -131,7 +132,7 @@ class StreamPagesTest {
         assertTrue(get("/streams").startsWith("{\"problem\":\"ERR unknown command"));
         for (String path :
                 List.of("/streams?sort=x", "/groups?stream=!", "/messages?stream=!", "/messages?stream=&to=x")) {
-            assertEquals(400, new Browser(console.port()).get(path).status(), path);
+            assertEquals(400, Browser.of(console).get(path).status(), path);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.client.web;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.QuorumLogClient;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console among browsers and nodes that play a script. */
 @Timeout(60)
@@ -52,6 +56,7 @@ class WebConsoleTest {
                         List.of("console.example"),
                         List.of(node.address()),
                         Access.ANONYMOUS,
+                        null,
                         null),
                 through);
     }
@@ -65,18 +70,18 @@ class WebConsoleTest {
     }
 
     private Browser browser() {
-        return new Browser(console.port());
+        return Browser.of(console);
     }
 
     private Browser page() throws IOException {
-        return Browser.page(console.port());
+        return Browser.page(console);
     }
 
     /** Appends through another console, whose client soon times out. */
     private Browser.Answer appendImpatiently() throws IOException {
         try (QuorumLogClient impatient = client(Duration.ofMillis(1500));
                 WebConsole other = console(impatient)) {
-            return Browser.page(other.port()).post("/append", "x");
+            return Browser.page(other).post("/append", "x");
         }
     }
 
@@ -105,6 +110,8 @@ class WebConsoleTest {
                 "403, Origin, none",
                 "403, Origin, http://evil.example",
                 "403, Origin, null",
+                "403, X-Quorumlog-Key, none",
+                "403, X-Quorumlog-Key, 00000000000000000000000000000000",
                 "403, X-Quorumlog-Token, none",
                 "403, X-Quorumlog-Token, 00000000000000000000000000000000",
                 "403, Sec-Fetch-Site, cross-site",
@@ -132,6 +139,32 @@ class WebConsoleTest {
                     browser().with("Sec-Fetch-Site", "cross-site").get(path).status());
         }
         assertEquals(List.of(), node.received());
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    @ValueSource(strings = "00000000000000000000000000000000")
+    void browserWithoutTheKeyGetsOnlyTheFilesOfThePage(String key) throws IOException {
+        node.log().add("x");
+        Browser other = browser().with("X-Quorumlog-Key", key);
+
+        assertEquals(200, other.get("/").status());
+        assertEquals(200, other.get("/main.js").status());
+        for (String path : List.of("/entries/1/payload", "/entries?from=1", "/search?text=x", "/streams", "/events")) {
+            Browser.Answer answer = other.get(path);
+            assertEquals(403, answer.status(), path);
+            assertTrue(answer.body().contains("the access key is missing or wrong; open the full URL"), answer.body());
+        }
+        assertEquals(List.of(), node.received());
+    }
+
+    @Test
+    void everyConsoleHasItsOwnKey() throws IOException {
+        try (WebConsole other = console(client)) {
+            assertNotEquals(
+                    URI.create(console.url()).getFragment(),
+                    URI.create(other.url()).getFragment());
+        }
     }
 
     @Test
@@ -164,12 +197,6 @@ class WebConsoleTest {
     @Test
     void withoutADemoClusterNobodyKillsNodes() throws IOException {
         assertEquals(403, page().post("/nodes/1/kill", "").status());
-        assertEquals(
-                403,
-                page().with("X-Quorumlog-Key", "0".repeat(32))
-                        .post("/nodes/1/kill", "")
-                        .status());
-        assertEquals("http://127.0.0.1:" + console.port(), console.url());
     }
 
     // Appends, transfers.
@@ -389,6 +416,7 @@ class WebConsoleTest {
                 List.of("[fd00:0:0:0:0:0:0:7]", "fe80::1%eth0"),
                 List.of(node.address()),
                 Access.ANONYMOUS,
+                null,
                 null);
         try (WebConsole other = new WebConsole(settings, client)) {
             assertEquals(

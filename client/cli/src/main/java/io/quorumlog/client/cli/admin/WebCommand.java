@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import picocli.CommandLine;
@@ -24,17 +25,22 @@ public final class WebCommand {
     private static final String DEFAULT_HOST = "127.0.0.1";
     private static final String DEFAULT_PORT = "6580";
     private static final int MAX_PORT = 65535;
+    private static final String KEY_VARIABLE = "QUORUMLOG_CONSOLE_KEY";
+    /** Nothing limits the rate of guesses, so a key is long. These characters need no escape in a URL or a header. */
+    private static final String KEY = "[A-Za-z0-9_-]{32,}";
 
     private final InetSocketAddress address;
     private final List<String> names;
+    private final String key; // null: the console chooses one
 
-    private WebCommand(InetSocketAddress address, List<String> names) {
+    private WebCommand(InetSocketAddress address, List<String> names, String key) {
         this.address = address;
         this.names = names;
+        this.key = key;
     }
 
     /** @param words behind {@code web}. */
-    public static WebCommand parse(List<String> words) throws Options.Ends {
+    public static WebCommand parse(List<String> words, Map<String, String> environment) throws Options.Ends {
         try {
             CommandLine.ParseResult parsed = new CommandLine(spec()).parseArgs(words.toArray(new String[0]));
             String host = parsed.matchedOptionValue("--host", DEFAULT_HOST);
@@ -43,7 +49,7 @@ public final class WebCommand {
             if (address.isUnresolved()) {
                 throw new Options.Ends("--host " + host + ": unknown host", 2);
             }
-            return new WebCommand(address, parsed.matchedOptionValue("--allow-host", List.of()));
+            return new WebCommand(address, parsed.matchedOptionValue("--allow-host", List.of()), key(environment));
         } catch (CommandLine.ParameterException e) {
             throw Options.wrong(e.getMessage());
         }
@@ -59,6 +65,18 @@ public final class WebCommand {
                         .type(List.class)
                         .auxiliaryTypes(String.class)
                         .build());
+    }
+
+    /** The error omits the value, because it is a secret. */
+    private static String key(Map<String, String> environment) throws Options.Ends {
+        String key = environment.get(KEY_VARIABLE);
+        if (key != null && !key.matches(KEY)) {
+            throw new Options.Ends(
+                    KEY_VARIABLE + " must have at least 32 characters, and only letters, digits, - and _;"
+                            + " generate a key with openssl rand -hex 16, or unset the variable to get a random key",
+                    2);
+        }
+        return key;
     }
 
     private static int port(String text) throws Options.Ends {
@@ -84,8 +102,8 @@ public final class WebCommand {
         List<String> servers =
                 Arrays.stream(options.servers().split(",")).map(String::strip).toList();
         String scripts = System.getProperty("quorumlog.scripts");
-        WebConsole.Settings settings =
-                new WebConsole.Settings(address, names, servers, access, scripts == null ? null : Path.of(scripts));
+        WebConsole.Settings settings = new WebConsole.Settings(
+                address, names, servers, access, scripts == null ? null : Path.of(scripts), key);
         try (WebConsole console = new WebConsole(settings, client, clients)) {
             output.line("The console: " + console.url() + "  (press Ctrl+C to stop)");
             output.flush();

@@ -24,6 +24,7 @@ record Environment(Map<String, String> variables) {
             "QUORUMLOG_DATA_DIR",
             "QUORUMLOG_USER",
             "QUORUMLOG_TLS",
+            "QUORUMLOG_CONSOLE_KEY",
             "QUORUMLOG_OUTBOX_URL",
             "QUORUMLOG_OUTBOX_SCHEMA",
             "QUORUMLOG_SERVERS");

@@ -90,6 +90,7 @@ final class SavedSettingsTest {
                         "QUORUMLOG_PASSWD",
                         "QUORUMLOG_OUTBOX_URL",
                         "QUORUMLOG_OUTBOX_SCHEMA",
+                        "QUORUMLOG_CONSOLE_KEY",
                         "QUORUMLOG_NODE_ID",
                         "JAVA_OPTS",
                         "PATH")
