@@ -753,8 +753,10 @@ tests:
   - name: a poison message holds up its group, and scheduled messages go wrong
     interval: 1m
     input_series:
-      - series: quorumlog_group_key_waiting_messages{job="quorumlog", instance="node1:7500", stream="s", group="g", key="ada"}
-        values: "9999x20"
+      - series: quorumlog_group_key_waiting_messages{job="quorumlog", instance="node1:7500", stream="s", group="g", message_id="7-0"}
+        values: "9999x5 stale"
+      - series: quorumlog_group_key_waiting_messages{job="quorumlog", instance="node1:7500", stream="s", group="g", message_id="8-0"}
+        values: "_x6 9999x14"
       - series: quorumlog_group_held_up{job="quorumlog", instance="node1:7500", stream="s", group="g"}
         values: "1x20"
       - series: quorumlog_groups_held_up{job="quorumlog", instance="node1:7500"}
@@ -771,9 +773,9 @@ tests:
       - eval_time: 11m
         alertname: QuorumlogGroupHeldUp
         exp_alerts:
-          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g, key: ada}
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g}
             exp_annotations:
-              summary: Key ada holds up group g of stream s
+              summary: The key of message 8-0 holds up group g of stream s
       - eval_time: 5m
         alertname: QuorumlogScheduleOverdue
       - eval_time: 7m

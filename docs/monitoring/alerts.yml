@@ -232,15 +232,20 @@ groups:
 
       - alert: QuorumlogGroupHeldUp
         # Only a few groups have series of their own. The last line covers the others.
+        # The message's ID is no label of the alert, because each new ID would restart the ten minutes.
         expr: |
-          max by (job, stream, group, key) (last_over_time(quorumlog_group_key_waiting_messages[2m])) > 0
-          or on (job, stream, group) max by (job, stream, group) (last_over_time(quorumlog_group_held_up[2m])) > 0
+          max by (job, stream, group) (last_over_time(quorumlog_group_held_up[2m])) > 0
           or on (job) max by (job) (last_over_time(quorumlog_groups_held_up[2m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ if $labels.group }}{{ if $labels.key }}Key {{ $labels.key }} holds{{ else }}Its pending messages hold{{ end }} up group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}One key or many retries hold up a group{{ end }}"
+          summary: >-
+            {{ if $labels.group -}}
+            {{ with printf "quorumlog_group_key_waiting_messages{job=%q,stream=%q,group=%q,message_id!=''}" $labels.job $labels.stream $labels.group | query -}}
+            The key of message {{ . | first | label "message_id" }} holds{{ else }}Its pending messages hold{{ end }}
+            up group {{ $labels.group }} of stream {{ $labels.stream }}
+            {{- else }}One key or many retries hold up a group{{ end }}
 
       - alert: QuorumlogGroupPaused
         # Only a few groups have series of their own. The second line covers the others.

@@ -47,7 +47,7 @@ class BacklogTest extends QueueFixture {
     }
 
     @Test
-    void groupAtItsLimitKeepsDeliveringAndNamesTheBusyKey() {
+    void groupAtItsLimitKeepsDeliveringAndNamesTheBusyKeyByItsFirstMessage() {
         start("b" + "a".repeat(800) + "c", PATIENT);
         restartWithTable(TABLE_BYTES);
         assertEquals(List.of(List.of(1, 2), List.of()), List.of(read(), read()));
@@ -57,13 +57,13 @@ class BacklogTest extends QueueFixture {
                 new GroupLags.Waiting(
                         750,
                         1,
-                        List.of(new GroupLags.WaitingGroup("s", "g", 750, "a", 750, true)),
+                        List.of(new GroupLags.WaitingGroup("s", "g", 750, "2-0", 750, true)),
                         GroupLags.Pauses.NONE),
                 member.replica.figures().groups().waiting());
         assertEquals(
                 1,
                 member.notices.stream()
-                        .filter(line -> line.contains("750 messages wait for key 'a'"))
+                        .filter(line -> line.contains("750 messages wait for the key of message 2-0,"))
                         .count());
         assertEquals(1, field("XINFO WAITING s g FULL", "backlog-full"));
         member.ask("XACK s g 1 2");

@@ -15,12 +15,14 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Sums up the paused groups and the messages that wait for their ORDERBY key, and warns of the keys that hold up a group. */
+/**
+ * Sums up the paused groups and the messages that wait for their ORDERBY key, and warns of the keys that hold up a group. It names a
+ * key by the ID of its first message, because a key may be personal data.
+ */
 public final class WaitingSurvey {
     /** A key holds up a group that can look no further ahead if it has one of this many pending messages. */
     private static final int HOLDING_SHARE = 10;
 
-    private static final int MAX_KEY_BYTES = 64;
     private static final Comparator<GroupLags.WaitingGroup> WORST_FIRST = Comparator.comparing(
                     GroupLags.WaitingGroup::isHeldUp)
             .thenComparingLong(GroupLags.WaitingGroup::keyMessages)
@@ -39,7 +41,7 @@ public final class WaitingSurvey {
         this.warnings = warnings;
     }
 
-    /** Adds the selected group, and returns how many of its messages it has visited. It reads the log before it changes anything. */
+    /** Adds the selected group, and returns how many of its messages it has visited. */
     long add(final Streams streams, final long nowNs) {
         final GroupRow group = streams.groups().row();
         final boolean isAtLimit = new DeliveryGate(streams).isAtTableLimit();
@@ -52,23 +54,22 @@ public final class WaitingSurvey {
                         .filter(queue -> queue.length() * HOLDING_SHARE >= group.pending())
                         .findFirst()
                         .orElse(null);
-        final byte[] key = longest == null ? null : new MessageKeys(streams).shown(longest);
         final byte[] name = group.name();
         final GroupLags.WaitingGroup found = new GroupLags.WaitingGroup(
                 GroupLags.text(streams.row().name(), streams.row().nameLength()),
                 GroupLags.text(name, name.length),
                 group.waiting,
-                key == null ? "" : GroupLags.text(key, Math.min(key.length, MAX_KEY_BYTES)),
+                longest == null ? "" : longest.first().toString(),
                 longest == null ? 0 : longest.length() - 1,
                 longest != null || (isAtLimit && isHeldUpByRetries(streams.groups())));
         warnOfMissingField(found, streams.groups(), nowNs);
         if (longest != null && warningLimit.allows(group.number, nowNs)) {
             warnings.accept(
-                    describe(found) + " is held up: " + found.keyMessages() + " messages wait "
-                            + (key == null ? "under one key" : "for key '" + found.key() + "'") + ", and table-bytes="
+                    describe(found) + " is held up: " + found.keyMessages() + " messages wait for the key of message "
+                            + longest.first() + ", and table-bytes="
                             + streams.tableLimitText()
                             + " has no room to look past them, so later messages with other keys wait too."
-                            + " Run 'waiting' in the CLI to see which message they wait for, or raise the setting on all members");
+                            + " Run 'waiting' in the CLI to see who has that message, or raise the setting on all members");
         }
         if (found.isHeldUp() && longest == null && warningLimit.allows(group.number, nowNs)) {
             warnings.accept(
