@@ -12,6 +12,8 @@ import io.quorumlog.platform.MemoryLimit;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.store.os.IoErrors;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -183,6 +185,11 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     @Override
     public boolean isUsingReserve() {
         return space.reserve().isInUse();
+    }
+
+    @Override
+    public Future<List<String>> findRemnants() {
+        return Remnants.find(directory);
     }
 
     @Override

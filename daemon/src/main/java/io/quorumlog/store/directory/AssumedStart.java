@@ -9,6 +9,7 @@ import io.quorumlog.store.AtomicFile;
 import io.quorumlog.store.FileCycle;
 import io.quorumlog.store.OldFiles;
 import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -120,9 +121,10 @@ final class AssumedStart {
             for (final int file : new ChronicleFiles(directory).numbers()) {
                 if (file < firstFile) {
                     final String name = FileCycle.fileName(file);
-                    Files.move(
-                            directory.resolve(name),
-                            Files.createDirectories(aside).resolve(name));
+                    if (Files.notExists(aside)) {
+                        PrivateFiles.createDirectory(aside);
+                    }
+                    Files.move(directory.resolve(name), aside.resolve(name));
                 }
             }
             AtomicFile.write(directory.resolve(NAME), FileCycle.fileName(firstFile) + "\n");

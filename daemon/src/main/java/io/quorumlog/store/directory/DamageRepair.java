@@ -15,6 +15,7 @@ import io.quorumlog.store.FileForce;
 import io.quorumlog.store.FlushMarker;
 import io.quorumlog.store.StoreFormat;
 import io.quorumlog.store.os.IoErrors;
+import io.quorumlog.store.os.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -34,7 +35,7 @@ import java.util.Iterator;
  * record notes the loss. A crash may interrupt any step, and every step can be repeated.
  */
 public final class DamageRepair {
-    private static final String PREFIX = "damaged-";
+    static final String PREFIX = "damaged-";
     private static final String PARTIAL = ".partial";
     private static final String COPYING = ".copying";
     private static final long WHOLE = Long.MAX_VALUE;
@@ -105,7 +106,7 @@ public final class DamageRepair {
 
     private void begin() throws IOException {
         if (repairDirectory == null) {
-            final Path pending = Files.createDirectory(Path.of(unusedDirectory(directory) + PARTIAL));
+            final Path pending = PrivateFiles.createDirectory(Path.of(unusedDirectory(directory) + PARTIAL));
             FileForce.forceDirectory(directory);
             repairDirectory = pending;
         }
@@ -127,7 +128,7 @@ public final class DamageRepair {
         final Path unfinished = repairDirectory.resolve(FileCycle.fileName(file) + COPYING);
         try {
             try (FileChannel from = FileChannel.open(directory.resolve(FileCycle.fileName(file)), READ);
-                    FileChannel to = FileChannel.open(unfinished, CREATE, WRITE, TRUNCATE_EXISTING)) {
+                    FileChannel to = PrivateFiles.open(unfinished, CREATE, WRITE, TRUNCATE_EXISTING)) {
                 final long size = Math.min(length, from.size());
                 for (long done = 0; done < size; ) {
                     done += from.transferTo(done, size - done, to);

@@ -29,6 +29,7 @@ import io.quorumlog.store.WriteMode;
 import io.quorumlog.store.os.FileIdentity;
 import io.quorumlog.store.os.IoErrors;
 import io.quorumlog.store.os.LibC;
+import io.quorumlog.store.os.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,20 +38,16 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
  * A node's locked data directory. Opening it takes these steps, and a crash may interrupt any of them:
  * <ol>
- *   <li>The directory is created if necessary, locked, and cleared of files left by a killed process.
+ *   <li>The directory is created if necessary, locked, cleared of files left by a killed process, and closed to other users.
  *   <li>{@link Recovery} reads the files and determines where the log ends. Damaged files are set aside
  *       ({@link DamageRepair}).
  *   <li>Everything after that end is removed, newest file first, and the newest remaining file is truncated. Files
@@ -70,10 +67,6 @@ public final class LogDirectory implements AutoCloseable {
 
     /** The setting that names the directory. */
     private static final String SETTING = "data-dir";
-
-    /** The umask still applies. The group has access, for backups. */
-    private static final FileAttribute<Set<PosixFilePermission>> NOT_FOR_OTHERS =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---"));
 
     static final String VERIFY_NAME = "VERIFY";
 
@@ -266,6 +259,7 @@ public final class LogDirectory implements AutoCloseable {
             }
             final LogDirectory locked = new LogDirectory(directory, channel, FileIdentity.keyOf(lock));
             locked.deleteLeftovers();
+            DirectoryPrivacy.enforce(directory);
             return locked;
         } catch (final IOException e) {
             if (channel != null) {
@@ -284,7 +278,7 @@ public final class LogDirectory implements AutoCloseable {
 
     private static void create(final Path directory) {
         try {
-            Files.createDirectory(directory, NOT_FOR_OTHERS);
+            PrivateFiles.createDirectory(directory);
             final Path parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
                 FileForce.forceDirectory(parent);

@@ -42,7 +42,7 @@ public final class FileSpace {
      */
     public void allocate(final String name, final long from, final long to) {
         final Path path = directory.resolve(name);
-        try (FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE)) {
+        try (FileChannel channel = PrivateFiles.open(path, CREATE, READ, WRITE)) {
             boolean isReserved = false;
             try {
                 isReserved = fallocate(path, 0, from, to) || fillIfThereIsRoom(channel, from, to);

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -86,6 +87,9 @@ class DamageRepairTest {
             assertEntriesTo(19, log);
         }
 
+        for (final Path path : List.of(directory.resolve("damaged-1"), file(1))) {
+            assertFalse(Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ), path::toString);
+        }
         assertEquals(List.of(1, 2, 3), numbersIn(directory.resolve("damaged-1")));
         assertArrayEquals(
                 damaged, Files.readAllBytes(directory.resolve("damaged-1").resolve(FileCycle.fileName(1))));
