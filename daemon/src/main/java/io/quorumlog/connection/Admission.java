@@ -28,9 +28,12 @@ public final class Admission {
 
     private static @Nullable Outcome freshRead(final Command command, final CommandContext context) {
         final Outcome turn = context.replyTurn();
-        if (turn != Outcome.TAKEN) {
-            return turn;
-        }
+        return turn == Outcome.TAKEN ? confirm(command, context) : turn;
+    }
+
+    /** Admits a fresh read whose turn has come. A READ asks only after it has started, if it reaches the end of the log. */
+    public static @Nullable Outcome confirm(final Command command, final CommandContext context) {
+        requestFreshRead(context);
         if (!context.request().isFresh()) {
             context.request().isStreamRead = command.is(CommandFlag.AS_IN_REDIS);
             return awaitFresh(context);
@@ -42,20 +45,28 @@ public final class Admission {
                 : resources(command, context);
     }
 
-    private static Outcome awaitFresh(final CommandContext context) {
+    /** Asks the leader, unless the request already has a fresh read, or shares one. */
+    private static void requestFreshRead(final CommandContext context) {
         final Consensus consensus = context.consensus();
         final RequestState request = context.request();
         if (request.freshRead == 0) {
             request.freshRead = consensus.requestFreshRead();
-            request.ownsFreshRead = true;
+            // A READ that has started must not pass the ownership on to the next request.
+            request.ownsFreshRead = context.active() == null;
             request.readIndex = 0;
             request.freshUpTo = request.arrived;
             request.freshStartNs = consensus.nowNs();
         }
+    }
+
+    private static Outcome awaitFresh(final CommandContext context) {
+        final Consensus consensus = context.consensus();
+        final RequestState request = context.request();
         if (consensus.nowNs() < context.request().freshDeadlineNs()) {
             return Outcome.AFTER_FRESH_READ;
         }
         context.request().onWaitExpired();
+        request.freshRead = 0;
         if (request.quitsWithoutLeader) {
             context.closing().quit();
             return Outcome.TAKEN;

@@ -43,7 +43,7 @@ public final class RequestState {
     /** Whether the request that waits for a fresh read is a stream command. */
     boolean isStreamRead;
 
-    /** Whether the current request is a library's {@code XREAD BLOCK 0}, whose caller expects only messages or a disconnect. */
+    /** Whether the current request is a library's read without a timeout, whose caller expects only data or a disconnect. */
     public boolean quitsWithoutLeader;
 
     /** Whether the current request, or a command of the open transaction, has IDMP or IDMPAUTO. */
@@ -147,7 +147,8 @@ public final class RequestState {
     /** To be called after each attempt to run a request. */
     public void onAttempt(final boolean isTaken) {
         if (isTaken) {
-            freshRead = isFresh() ? freshRead : 0;
+            // A READ that has started may still wait for its fresh read.
+            freshRead = isFresh() || context.active() != null ? freshRead : 0;
             ownsFreshRead = false;
             retriesEndNs = Long.MIN_VALUE;
             parts.restart();

@@ -103,7 +103,7 @@ final class FreshReads {
 
     /** Called before Raft sends its messages, so that a round that confirms the leader starts in the same iteration. */
     void sendRequest(final long nowNs) {
-        if (wanted > answered && isRequestDue(nowNs)) {
+        if (isRequestDue(nowNs)) {
             sentTo = raft.leaderId();
             sentTerm = raft.term();
             sentNs = nowNs;
@@ -111,10 +111,10 @@ final class FreshReads {
         }
     }
 
-    private boolean isRequestDue(final long nowNs) {
+    boolean isRequestDue(final long nowNs) {
         final boolean isLost =
                 sentTo != raft.leaderId() || sentTerm != raft.term() || nowNs - sentNs >= config.electionTimeoutNs();
-        return (sent == answered || isLost) && raft.leaderId() != Raft.NONE;
+        return wanted > answered && (sent == answered || isLost) && raft.leaderId() != Raft.NONE;
     }
 
     private void onRequest(final int from, final long id) {

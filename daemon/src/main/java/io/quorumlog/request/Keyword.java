@@ -111,6 +111,7 @@ public enum Keyword {
     SKIPISOLATED,
     SKIPME,
     STACK,
+    STALE,
     START,
     STARTED,
     STREAM,

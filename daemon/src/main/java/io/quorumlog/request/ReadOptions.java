@@ -4,7 +4,7 @@ import io.quorumlog.codec.server.Request;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The arguments of {@code READ from [COUNT n] [BLOCK ms] [FRESH] [ALL]}, {@code TAIL from [FRESH] [ALL]} and
+ * The arguments of {@code READ from [COUNT n] [BLOCK ms] [FRESH|STALE] [ALL]}, {@code TAIL from [FRESH|STALE] [ALL]} and
  * {@code EVENTS [from] [BLOCK ms]}. Options are case-insensitive and may come in any order, but each only once.
  */
 public final class ReadOptions {
@@ -22,6 +22,7 @@ public final class ReadOptions {
 
     private Start start = Start.INDEX;
     private boolean isFresh;
+    private boolean isStale;
     private boolean isAll;
     private long from;
     private long count;
@@ -32,12 +33,16 @@ public final class ReadOptions {
         count = NOT_GIVEN;
         blockMs = NOT_GIVEN;
         isFresh = false;
+        isStale = false;
         isAll = false;
         parseStart(arguments);
         while (arguments.hasNext()) {
             if (arguments.accept(Keyword.FRESH)) {
                 arguments.require(!isFresh, "ERR FRESH is given twice");
                 isFresh = true;
+            } else if (arguments.accept(Keyword.STALE)) {
+                arguments.require(!isStale, "ERR STALE is given twice");
+                isStale = true;
             } else if (arguments.accept(Keyword.ALL)) {
                 arguments.require(!isAll, "ERR ALL is given twice");
                 isAll = true;
@@ -47,9 +52,10 @@ public final class ReadOptions {
             } else if (arguments.accept(Keyword.BLOCK)) {
                 blockMs = value(arguments, "BLOCK", blockMs, 0);
             } else {
-                unknown(arguments, "'read': expected COUNT n, BLOCK ms or FRESH");
+                unknown(arguments, "'read': expected COUNT n, BLOCK ms, FRESH, STALE or ALL");
             }
         }
+        arguments.require(!isFresh || !isStale, "ERR syntax error: FRESH and STALE exclude each other; remove one");
     }
 
     private void parseStart(final ArgumentCursor arguments) {
@@ -105,9 +111,14 @@ public final class ReadOptions {
         return start;
     }
 
-    /** Whether the read must be linearizable. */
+    /** Whether the leader must confirm even a full page. */
     public boolean isFresh() {
         return isFresh;
+    }
+
+    /** Whether the client accepts this node's end of the log without a confirmation. */
+    public boolean isStale() {
+        return isStale;
     }
 
     /** Whether the messages of streams are wanted too. */
@@ -123,6 +134,11 @@ public final class ReadOptions {
     /** Whether the request waits for its first entry or event. */
     public boolean blocks() {
         return blockMs != NOT_GIVEN;
+    }
+
+    /** Whether the request has {@code BLOCK 0}. */
+    public boolean blocksForever() {
+        return blockMs == 0;
     }
 
     /** When a request that arrived at {@code arrivedNs} stops blocking; {@link Long#MAX_VALUE} for never. */

@@ -218,9 +218,7 @@ public final class ClientSession {
         if (!isTaken(sessions.dispatcher().dispatch(command, request, context))) {
             return false;
         }
-        if (context.profile().takeRedirected() && leavesWhenRedirected) {
-            context.closing().leave();
-        }
+        leaveIfRedirected();
         if (command != null && !command.is(CommandFlag.PIPELINED)) {
             onPermission();
             register(command);
@@ -229,6 +227,12 @@ public final class ClientSession {
             }
         }
         return true;
+    }
+
+    private void leaveIfRedirected() {
+        if (context.profile().takeRedirected() && leavesWhenRedirected) {
+            context.closing().leave();
+        }
     }
 
     /** Registers a session that is told about leader changes, or is disconnected after one. */
@@ -351,6 +355,7 @@ public final class ClientSession {
         final ActiveCommand active = context.active();
         if (active != null) {
             active.resume();
+            leaveIfRedirected();
             afterActive(active);
         }
         if (isForwarding()) {

@@ -12,11 +12,11 @@ public record ReadEntry(long index, long term, long timestampMs, String payload)
 
     public static List<ReadEntry> readAll(final ReplicaClient client) {
         final List<ReadEntry> entries = new ArrayList<>();
-        String reply = client.ask("READ 0");
+        String reply = client.ask("READ 0 STALE");
         while (!reply.equals("*0")) {
             final List<ReadEntry> page = parse(reply);
             entries.addAll(page);
-            reply = client.ask("READ " + (page.get(page.size() - 1).index() + 1));
+            reply = client.ask("READ " + (page.get(page.size() - 1).index() + 1) + " STALE");
         }
         return entries;
     }

@@ -54,7 +54,7 @@ class ClientSessionErrorTest {
                 "READ 1 COUNT 1 BLOCK | -ERR BLOCK must be followed by a number",
                 "READ 1 COUNT 1 count 2 | -ERR COUNT is given twice",
                 "READ 1 BLOCK 1 BLOCK 1 | -ERR BLOCK is given twice",
-                "READ 1 5           | -ERR unknown option '5' for 'read': expected COUNT n, BLOCK ms or FRESH",
+                "READ 1 5           | -ERR unknown option '5' for 'read': expected COUNT n, BLOCK ms, FRESH, STALE or ALL",
             })
     void errorSaysWhatIsWrong(final String line, final String error) {
         client.line(line, "PING");

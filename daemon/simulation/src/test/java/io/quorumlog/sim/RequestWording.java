@@ -10,6 +10,9 @@ final class RequestWording {
     /** Entries that a READ shows at most if it does not say how many. */
     static final int USUAL_COUNT = 100;
 
+    /** These reads also see the members that have no leader. {@link SimFreshReader} sends the confirmed ones. */
+    private static final byte[] STALE = ascii("STALE");
+
     private final SimRandom random;
 
     RequestWording(final SimRandom random) {
@@ -24,7 +27,7 @@ final class RequestWording {
             case APPENDIF -> command("appendif", ascii(argument), request.payload());
             case LAST -> random.percent(50) ? ascii("last\r\n") : command("LAST");
             case READ -> read(request);
-            case TAIL -> command("TAIL", ascii(argument));
+            case TAIL -> command("TAIL", ascii(argument), STALE);
             case TRIM -> command("TRIM", ascii(argument));
             case LEVEL -> ascii("LEVEL " + argument + "\r\n");
             case TRANSFER -> ascii("TRANSFER " + argument + "\n");
@@ -36,9 +39,9 @@ final class RequestWording {
     private byte[] read(final ClientRequest request) {
         final String from = Long.toString(request.argument());
         if (request.count() == USUAL_COUNT) {
-            return command("READ", ascii(from), ascii("BLOCK"), ascii("" + random.between(1, 500)));
+            return command("READ", ascii(from), ascii("BLOCK"), ascii("" + random.between(1, 500)), STALE);
         }
-        return command("READ", ascii(from), ascii("COUNT"), ascii("" + request.count()));
+        return command("READ", ascii(from), ascii("COUNT"), ascii("" + request.count()), STALE);
     }
 
     /** A command of words that are separated by spaces, followed by the payload unless that is null. */

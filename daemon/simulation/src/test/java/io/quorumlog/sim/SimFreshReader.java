@@ -3,10 +3,15 @@ package io.quorumlog.sim;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.ClientRequest;
+import java.util.List;
 
-/** Sends LAST FRESH and READ FRESH to any member. They must show all that any member had committed when they were sent. */
+/**
+ * Sends LAST FRESH, and READ with and without FRESH, to any member. They must show all that any member had committed when they
+ * were sent.
+ */
 final class SimFreshReader {
     private static final int PIPELINE = 4;
+    private static final List<String> READ_OPTIONS = List.of("", " BLOCK 1", " FRESH");
 
     private final Simulation simulation;
     private final SimRandom random;
@@ -56,8 +61,9 @@ final class SimFreshReader {
                 RequestWording.USUAL_COUNT);
         request.seenIndex(committed);
         simulation.invariants().onRequest(request);
-        final String words = isLast ? "LAST FRESH" : "READ " + from + " FRESH";
-        caller.send(request + " FRESH", RequestWording.words(words, null), reply -> onReply(request, reply));
+        final String options = isLast ? " FRESH" : READ_OPTIONS.get((int) (request.number() % READ_OPTIONS.size()));
+        final String words = (isLast ? "LAST" : "READ " + from) + options;
+        caller.send(request + options, RequestWording.words(words, null), reply -> onReply(request, reply));
     }
 
     private void onReply(final ClientRequest request, final Reply reply) {

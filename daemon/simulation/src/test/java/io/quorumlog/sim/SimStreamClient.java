@@ -195,7 +195,7 @@ final class SimStreamClient {
 
     private void readAll() {
         final long from = Math.max(1, simulation.invariants().committed().lastIndex() - random.below(60));
-        final String request = "READ " + from + " COUNT " + random.between(1, 10) + " ALL";
+        final String request = "READ " + from + " COUNT " + random.between(1, 10) + " ALL STALE";
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (reply instanceof Reply.Array entries) {
                 if (simulation.invariants().globalOrder().onRead(from, entries.values())) {

@@ -51,7 +51,7 @@ final class EntryReader {
     private boolean isPassing;
     private long passedBeforeStep;
 
-    // A count that has paused for the disk.
+    // A count whose reply has not begun.
     private int counted;
     private long firstCounted;
     private long payloadBytes;
@@ -131,21 +131,25 @@ final class EntryReader {
     }
 
     /**
-     * How many of the next entries a READ of at most {@code most} may return now. Moves at most past indexes that hold
-     * no client entry.
+     * Counts the next entries that a READ of at most {@code most} may return. A later call continues the count.
+     *
+     * @return whether the count has stopped at the end of the committed log, and not at a limit
      */
-    int count(final long most) {
+    boolean countToEnd(final long most) {
         beginStep();
         if (counted == 0) {
             if (cursor.index() > log.commitIndex() || !skip()) {
-                return 0;
+                return !isPassing;
             }
             firstCounted = view.index();
             payloadBytes = payloadLength();
             replyBytes = entryLength();
             counted = 1;
         }
-        while (counted < most && !pauses() && skip()) {
+        while (counted < most && !pauses()) {
+            if (!skip()) {
+                return !isPassing;
+            }
             payloadBytes += payloadLength();
             replyBytes += entryLength();
             if (payloadBytes > MAX_READ_PAYLOAD_BYTES || replyBytes > MAX_READ_REPLY_BYTES) {
@@ -153,8 +157,15 @@ final class EntryReader {
             }
             counted++;
         }
+        return false;
+    }
+
+    /** Returns the number of counted entries, and moves before the first of them. */
+    int takeCount() {
         final int count = counted;
-        seek(firstCounted);
+        if (count > 0) {
+            seek(firstCounted);
+        }
         return count;
     }
 

@@ -3,6 +3,7 @@ package io.quorumlog.command.log;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.Admission;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.connection.Consensus;
@@ -11,6 +12,7 @@ import io.quorumlog.log.DiskWait;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Outcome;
 import io.quorumlog.request.ReadOptions;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyOutput;
@@ -21,12 +23,15 @@ import io.quorumlog.request.Wait;
 /**
  * READ and TAIL, from the request to the last entry. Either may wait for a commit or for the client to read, and writes as
  * many entries at a time as the output has room for.
+ *
+ * <p>Committed entries are the same on every node, but a node can't know by itself where the log ends. So unless the request
+ * has STALE, only a fresh read may tell a client that there is nothing more, and no request waits long without a leader.
  */
 public final class ReadCommand implements ActiveCommand {
 
     private enum State {
         OVER,
-        /** A READ found nothing and waits for the first entry. */
+        /** A READ waits for its first entry, or for the confirmation of the end of the log. */
         BLOCKED,
         /** A READ's entries are being written. */
         REPLY,
@@ -40,6 +45,7 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     private static final long NO_TIME = -1;
+    private static final long NEVER = Long.MAX_VALUE;
     private static final int MAX_WORDS_WITHOUT_ALL = 7;
 
     private final CommandContext context;
@@ -62,6 +68,11 @@ public final class ReadCommand implements ActiveCommand {
     private long tailEnd; // TAIL: the last index to send
     private long untilNs = Long.MAX_VALUE; // BLOCKED; Long.MAX_VALUE: for ever
 
+    private boolean isStale;
+    private boolean isConfirmed; // this node has all entries that were committed before the request, or need not
+    private boolean awaitsConfirmation;
+    private long leaderlessNs = NEVER; // since when it has waited at the end of the log without a leader
+
     private ReadCommand(final CommandContext context) {
         this.context = context;
         consensus = context.consensus();
@@ -73,33 +84,53 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     /** Starts either command. */
-    public record Start(ReadOptions options) implements ConnectionHandler {
+    public static final class Start implements ConnectionHandler {
+        private final ReadOptions options = new ReadOptions();
+        private boolean isTail;
+
         @Override
         public void parse(final ArgumentCursor arguments) {
             final Request request = arguments.request();
+            isTail = request.command() == Command.TAIL;
             boolean hasAll = false;
             boolean hasOthers = false;
             for (int word = 2; word < request.argumentCount(); word++) {
                 hasAll |= Keyword.ALL.isAt(request, word);
-                hasOthers |= !Keyword.ALL.isAt(request, word) && !Keyword.FRESH.isAt(request, word);
+                hasOthers |= !Keyword.ALL.isAt(request, word)
+                        && !Keyword.FRESH.isAt(request, word)
+                        && !Keyword.STALE.isAt(request, word);
             }
-            final boolean isTooLong = request.command() == Command.TAIL
-                    ? hasOthers
-                    : !hasAll && request.argumentCount() > MAX_WORDS_WITHOUT_ALL;
+            final boolean isTooLong = isTail ? hasOthers : !hasAll && request.argumentCount() > MAX_WORDS_WITHOUT_ALL;
             arguments.fail(isTooLong ? Errors.wrongNumberOfArguments(request.command()) : null);
             options.parse(arguments);
         }
 
+        /** A request that is certain to reach the end of the log is confirmed before it starts. */
         @Override
         public Route route(final Request request) {
-            return options.isFresh() ? Route.FRESH_READ : Route.LOCAL;
+            final boolean reachesEnd = isTail || options.start() == ReadOptions.Start.END;
+            return options.isFresh() || (reachesEnd && !options.isStale()) ? Route.FRESH_READ : Route.LOCAL;
+        }
+
+        @Override
+        public boolean blocksForever() {
+            return isTail || options.blocksForever();
+        }
+
+        /** A request that waits at {@code $} must not miss what is committed during its confirmation. */
+        @Override
+        public boolean needsReadIndex() {
+            return options.start() == ReadOptions.Start.END && (isTail || options.blocks());
         }
 
         @Override
         public Result apply(final Request request, final CommandContext context, final Result result) {
             final ReadCommand command = of(context);
-            if (request.command() == Command.TAIL) {
-                command.startTail(options);
+            command.isStale = options.isStale();
+            command.isConfirmed = options.isStale() || route(request) == Route.FRESH_READ;
+            command.seek(options, needsReadIndex() ? context.request().readIndex() : Long.MAX_VALUE);
+            if (isTail) {
+                command.startTail();
             } else {
                 command.startRead(options, context.request().arrivedNs());
             }
@@ -114,7 +145,10 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public Wait waitsFor() {
-        return disk.isWaiting() ? Wait.DISK : Wait.CLIENT;
+        if (disk.isWaiting()) {
+            return Wait.DISK;
+        }
+        return awaitsConfirmation || leaderlessNs != NEVER ? Wait.LEADER : Wait.CLIENT;
     }
 
     @Override
@@ -124,7 +158,7 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public boolean isBlocked() {
-        return state == State.BLOCKED && !(disk.isWaiting() && consensus.nowNs() >= untilNs);
+        return state == State.BLOCKED && !((disk.isWaiting() || awaitsConfirmation) && consensus.nowNs() >= untilNs);
     }
 
     @Override
@@ -170,26 +204,58 @@ public final class ReadCommand implements ActiveCommand {
         if (disk.isWaiting()) {
             return Long.MAX_VALUE;
         }
-        return disk.isDue() || (reader.isPassing() && !awaitsRoom) ? consensus.nowNs() + 1 : untilNs;
+        if (disk.isDue() || (reader.isPassing() && !awaitsRoom)) {
+            return consensus.nowNs() + 1;
+        }
+        return awaitsConfirmation
+                ? context.request().deadlineNs(Outcome.AFTER_FRESH_READ)
+                : Math.min(untilNs, leaderDeadlineNs());
+    }
+
+    private long leaderDeadlineNs() {
+        return leaderlessNs == NEVER ? NEVER : context.request().failoverDeadlineNs(leaderlessNs);
+    }
+
+    /** Ends a wait for new entries as that of XREAD ends, once this node has had no leader for too long. */
+    private void endWithoutLeader() {
+        final boolean isWaiting = state == State.BLOCKED
+                ? !awaitsConfirmation
+                : state == State.TAIL && !reader.isWithinEntry() && reader.nextIndex() > log.commitIndex();
+        final boolean lacksLeader = isWaiting && !isStale && consensus.reachableLeaderId() == 0;
+        leaderlessNs = lacksLeader ? Math.min(leaderlessNs, consensus.nowNs()) : NEVER;
+        if (consensus.nowNs() < leaderDeadlineNs()) {
+            return;
+        }
+        context.request().onWaitExpired();
+        if (context.request().quitsWithoutLeader) {
+            context.closing().quit();
+        } else {
+            replies.error(context.staleReadError());
+        }
+        state = State.OVER;
     }
 
     // READ.
 
     private void startRead(final ReadOptions options, final long arrivedNs) {
-        seek(options);
         most = options.count();
         state = State.BLOCKED;
         untilNs = options.blocks() ? options.blocksUntilNs(arrivedNs) : arrivedNs;
         resume();
     }
 
-    private void seek(final ReadOptions options) {
+    /** @param readIndex the leader's commit index when it learned of the request; {@link Long#MAX_VALUE} if unknown */
+    private void seek(final ReadOptions options, final long readIndex) {
         final ReadOptions.Start start = options.start();
         reader.includeMessages(options.isAll());
         awaitsRoom = false;
+        awaitsConfirmation = false;
+        leaderlessNs = NEVER;
+        untilNs = Long.MAX_VALUE;
         isFromFirst = start == ReadOptions.Start.TIME || (start == ReadOptions.Start.INDEX && options.from() == 0);
         fromMs = start == ReadOptions.Start.TIME ? options.from() : NO_TIME;
-        reader.seek(start == ReadOptions.Start.END ? log.commitIndex() + 1 : Math.max(1, options.from()));
+        final long end = isStale ? log.commitIndex() : Math.min(log.commitIndex(), readIndex);
+        reader.seek(start == ReadOptions.Start.END ? end + 1 : Math.max(1, options.from()));
         disk.cancel();
     }
 
@@ -222,13 +288,38 @@ public final class ReadCommand implements ActiveCommand {
         return true;
     }
 
+    /** Answers a READ, unless it must wait. Its page may fill while it waits, and then needs no confirmation any more. */
+    private void answer() {
+        awaitsConfirmation = false;
+        if (endTrimmed() || (reader.countToEnd(most) && !confirm())) {
+            return;
+        }
+        if (!beginReply()) {
+            endBlocked();
+        }
+    }
+
+    /**
+     * Whether the end of the log is confirmed. A READ that blocks asks at once, so that the round trip overlaps its wait.
+     * If the confirmation fails, the request has been answered.
+     */
+    private boolean confirm() {
+        if (!isConfirmed) {
+            final Outcome outcome = Admission.confirm(Command.READ, context);
+            isConfirmed = outcome == null;
+            awaitsConfirmation = outcome == Outcome.AFTER_FRESH_READ;
+            state = outcome == Outcome.TAKEN ? State.OVER : state;
+        }
+        return isConfirmed;
+    }
+
     /**
      * Announces and begins to write the entries of a READ.
      *
      * @return false if there are none
      */
     private boolean beginReply() {
-        final int count = reader.count(most);
+        final int count = reader.takeCount();
         if (count == 0) {
             return false;
         }
@@ -263,8 +354,7 @@ public final class ReadCommand implements ActiveCommand {
 
     // TAIL.
 
-    private void startTail(final ReadOptions options) {
-        seek(options);
+    private void startTail() {
         state = State.TAIL_START;
         resume();
     }
@@ -324,12 +414,11 @@ public final class ReadCommand implements ActiveCommand {
         if (state == State.TAIL_START) {
             beginTail();
         } else if (state == State.BLOCKED) {
-            if (!endTrimmed() && !beginReply()) {
-                endBlocked();
-            }
+            answer();
         } else if (state != State.OVER && !awaitsRoom) {
             writeEntries();
         }
+        endWithoutLeader();
     }
 
     private void writeEntries() {

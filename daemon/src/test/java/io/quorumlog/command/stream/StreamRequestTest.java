@@ -84,7 +84,7 @@ class StreamRequestTest {
 
         assertEquals("*6", member.ask("READ 0").split(" ", -1)[0]);
 
-        member.client.send("TAIL 0");
+        member.client.send("TAIL 0 STALE");
         int entries = 0;
         for (int iteration = 0; iteration < 4; iteration++) {
             member.iterate();

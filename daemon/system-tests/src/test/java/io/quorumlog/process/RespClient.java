@@ -176,13 +176,13 @@ public final class RespClient implements AutoCloseable {
         return status;
     }
 
-    /** All committed entries from an index on. */
+    /** The entries from an index on that this node knows to be committed. It needs no leader. */
     @SuppressWarnings("unchecked")
     public List<Entry> readAll(final long from) {
         final List<Entry> entries = new ArrayList<>();
         long next = from;
         while (true) {
-            final Object reply = call("READ", next, "COUNT", 10_000);
+            final Object reply = readStale(next, 10_000);
             if (!(reply instanceof List)) {
                 throw new IllegalStateException("READ is answered " + reply);
             }
@@ -193,6 +193,14 @@ public final class RespClient implements AutoCloseable {
             piece.forEach(entry -> entries.add(Entry.of(entry)));
             next = entries.get(entries.size() - 1).index() + 1;
         }
+    }
+
+    /** Release 0.10 refuses the word STALE, and reads like that without it. */
+    private Object readStale(final long from, final int count) {
+        final Object reply = call("READ", from, "COUNT", count, "STALE");
+        return reply instanceof Failure failure && failure.message().contains("unknown option 'STALE'")
+                ? call("READ", from, "COUNT", count)
+                : reply;
     }
 
     private Object readReply(final boolean asText) throws IOException {
