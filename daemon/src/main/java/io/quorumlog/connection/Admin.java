@@ -7,6 +7,9 @@ import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** What the administrative commands change and report. No call blocks or fails. */
@@ -46,6 +49,11 @@ public interface Admin {
 
     /** Trims the log below an index, and copies the live messages there at once. Returns false if Raft accepts nothing now. */
     boolean erase(long index);
+
+    /** Starts to list the paths beside the log that may hold messages, and that no erasure deletes. */
+    default Future<List<String>> findRemnants() {
+        return CompletableFuture.completedFuture(List.of());
+    }
 
     /**
      * The timestamp of the oldest client entry; {@link NodeStatus#UNKNOWN} if there is none, or it can't be read. This

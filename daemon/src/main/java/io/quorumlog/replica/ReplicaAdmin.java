@@ -13,6 +13,8 @@ import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
+import java.util.List;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +75,11 @@ record ReplicaAdmin(
         onSpaceReleased();
         proposer.endBatch();
         return space.erase(index);
+    }
+
+    @Override
+    public Future<List<String>> findRemnants() {
+        return environment.host().diskSpace().findRemnants();
     }
 
     @Override
