@@ -36,11 +36,17 @@ public final class JobSettingRows {
     private final StreamRow stream;
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
+    private final OutcomeStreams outcomeStreams;
 
     JobSettingRows(final RowMap rows, final Proposer proposer, final StreamRow stream) {
         this.rows = rows;
         this.proposer = proposer;
         this.stream = stream;
+        outcomeStreams = new OutcomeStreams(rows);
+    }
+
+    public OutcomeStreams outcomeStreams() {
+        return outcomeStreams;
     }
 
     /** The number of queues with the setting. */
@@ -70,7 +76,11 @@ public final class JobSettingRows {
 
     /** Like {@link #find}, for the queue that keeps its outcomes in a stream. */
     public @Nullable JobSettings withOutcomesIn(final UnsafeBuffer name) {
-        return rows.findFirst(TYPE, found -> name(found, OUTCOMES).equals(name), row) ? decode(row) : null;
+        return rows.findFirst(TYPE, found -> outcomesOf(found).equals(name), row) ? decode(row) : null;
+    }
+
+    static UnsafeBuffer outcomesOf(final Row found) {
+        return name(found, OUTCOMES);
     }
 
     public static JobSettings decode(final Row found) {

@@ -142,7 +142,7 @@ class JobCompletionTest extends TrackedQueueFixture {
     @Test
     void workerFinishesAlthoughTheOutcomeStreamHasNoIdsLeft() {
         submit("k");
-        run("XADD q:out 18446744073709551615-18446744073709551615 f v");
+        run("XADD q:out IFLAST 0 18446744073709551615-18446744073709551615 f v");
         finish(take(), "r");
         assertEquals(0, pending());
     }

@@ -158,15 +158,16 @@ class JobLookupTest extends TrackedQueueFixture {
     @Test
     void copyOfAnOutcomeIsUnknown() {
         final String job = jobIn("done", "k");
-        assertEquals(
-                "unknown", state("outcome:" + ask("XADD q:out * " + fields(job).text())));
+        run("XADD q:out IFLAST " + messageId(job) + " 9000000000000-0 "
+                + fields(job).text());
+        assertEquals("unknown", state("outcome:9000000000000-0"));
         assertEquals(1, list("9 done").size());
     }
 
     @Test
     void messageWithTheSameIdInARecreatedStreamIsNotTheJob() {
         final String job = jobIn("done", "k");
-        run("DEL q:out", "XADD q:out " + full(job).text("message"));
+        run("DEL q:out", "XADD q:out IFLAST 0 " + full(job).text("message"));
         assertEquals("unknown", state(job));
     }
 

@@ -176,7 +176,7 @@ class JobPredecessorTest extends TrackedQueueFixture {
             case "running" -> take();
             case "done" -> finish(take(), "r");
             case "dead" -> failFinally(take());
-            case "unknown" -> run("XACK q g " + take());
+            case "unknown" -> purge(take());
             default -> {}
         }
         assertEquals(answer, ask("XJOBCANCEL q key:k EARLIER"));

@@ -24,7 +24,7 @@ class JobSweepTest extends TrackedQueueFixture {
         member.idle(2 * SWEEP_SECONDS);
         assertEquals(STATES.size(), trackedJobs());
 
-        run(removal.replace("#", messageId("key:running")));
+        run(removal.replace("#", messageId("key:retrying")));
         member.idle(SWEEP_SECONDS);
         assertRowsRemain(remaining);
     }
@@ -70,14 +70,14 @@ class JobSweepTest extends TrackedQueueFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"XDEL q #", "XACK q g #", "DEL q", "XCFGSET q JOBS OFF"})
+    @ValueSource(strings = {"XDEL q #", "XNACK q g SILENT IDS 1 #;XACK q g #", "DEL q", "XCFGSET q JOBS OFF"})
     void eachErasureWaitsForAFreshSweep(final String removal) {
         final String id = messageId(jobIn("running", "k"));
         run("XJOBPROGRESS q g c " + id + " secret");
         awaitErasureCheck();
         assertEquals(1, trackedJobs());
 
-        run(removal.replace("#", id));
+        runScript(removal.replace("#", id));
         awaitErasureCheck();
         assertRowsRemain(0);
     }
@@ -86,7 +86,9 @@ class JobSweepTest extends TrackedQueueFixture {
     void erasureFindsProgressInAGapThatAReplayHasYetToPass() {
         jobIn("running", "first");
         final String id = messageId(jobIn("running", "k"));
-        run("XJOBPROGRESS q g c " + id + " secret", "XACK q g " + id, "XTRIM q MAXLEN 0 ACKED", "XGROUP SETID q g 0");
+        run("XJOBPROGRESS q g c " + id + " secret");
+        purge(id);
+        run("XTRIM q MAXLEN 0 ACKED", "XGROUP SETID q g 0");
         awaitErasureCheck();
         assertEquals(1, trackedJobs());
     }

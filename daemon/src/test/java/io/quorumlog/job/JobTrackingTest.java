@@ -112,8 +112,8 @@ class JobTrackingTest extends SmallTableFixture {
         "XADD q 1 job-serial 18 job-key k, queue:1-0, missing",
         "XADD q 1 job-serial 17 job-key other, queue:1-0, missing",
         "XADD q 1 job-serial 17 job-key k;XGROUP SETID q g $, queue:1-0, missing",
-        "XADD q:out 1 job-serial 17 job-key k, outcome:1-0, missing",
-        "XADD q:out 1 job-serial 17 job-key k job-state dead job-attempts 1, outcome:1-0, missing",
+        "XADD q:out IFLAST 0 1 job-serial 17 job-key k, outcome:1-0, missing",
+        "XADD q:out IFLAST 0 1 job-serial 17 job-key k job-state dead job-attempts 1, outcome:1-0, missing",
         "XADD q:dead 1 job-serial 17 job-key k, dead:1-0, foreign"
     })
     void otherMessagesGetNoRow(final String script, final String position, final String reason) {

@@ -128,6 +128,11 @@ abstract class TrackedQueueFixture {
         assertEquals("1", ask("XNACK q g FATAL IDS 1 " + id + " REASON broken"));
     }
 
+    /** Drops a running job as a purge does, once its worker has returned it. */
+    void purge(final String id) {
+        run("XNACK q g SILENT IDS 1 " + id, "XACK q g " + id);
+    }
+
     /** Adds a job, brings it into a state, and returns its ID. No other job may be ready. */
     String jobIn(final String state, final String key) {
         return jobIn(state, key, "v");
@@ -141,7 +146,7 @@ abstract class TrackedQueueFixture {
             case "dead" -> failFinally(take());
             case "done" -> finish(take(), "r");
             case "canceled" -> run("XJOBCANCEL q " + job);
-            case "unknown" -> run("XACK q g " + take());
+            case "unknown" -> purge(take());
             default -> {}
         }
         assertEquals(state, state(job));

@@ -137,6 +137,12 @@ final class SimTrackedClient {
         if (failure.text().contains("table-bytes")) {
             return simulation.writerPlan().hasSmallTable() && !request.text().startsWith("XJOBDONE");
         }
+        if (failure.text().contains("is a running tracked job")) {
+            return request.text().startsWith("XACK");
+        }
+        if (failure.text().contains("holds the outcomes")) {
+            return request.text().startsWith("XADD") && !request.text().contains("IFLAST");
+        }
         return SimGroupClient.isExpected(failure)
                 || failure.text().matches("CONFLICT.*|.*ERR this key belongs to.*|EXECABORT.*previous errors.*");
     }

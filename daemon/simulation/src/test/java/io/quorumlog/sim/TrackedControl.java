@@ -173,15 +173,28 @@ final class TrackedControl {
 
     /** Adds a message with the serial and the key of a tracked job. */
     JobRequest copy() {
-        final String start =
-                " NOMKSTREAM * job-serial " + queue.recentJobId(random).replace(":", " job-key ");
+        final String identity = " job-serial " + queue.recentJobId(random).replace(":", " job-key ");
+        final String start = " NOMKSTREAM *" + identity;
         final String payload = " payload " + queue.newPayload();
         return new JobRequest(
                 switch (random.below(5)) {
                     case 0 -> "XADD " + SCHEDULE + start + payload + " job-at +50ms";
-                    case 1 -> "XADD " + Place.OUTCOME.stream() + start + " job-state done job-attempts 1" + payload;
+                    case 1 ->
+                        "XADD " + Place.OUTCOME.stream() + " NOMKSTREAM " + (random.percent(80) ? asImport() : "*")
+                                + identity + " job-state done job-attempts 1" + payload;
                     default -> "XADD " + NAME + start + payload;
                 });
+    }
+
+    /** The options and the ID with which an import adds the next outcome. */
+    private String asImport() {
+        final String last = rule.history().positions().stream()
+                .filter(position -> position.place() == Place.OUTCOME)
+                .map(Position::id)
+                .reduce("0-0", (earlier, later) -> later);
+        final int sequenceAt = last.indexOf('-') + 1;
+        return "IFLAST " + last + " " + last.substring(0, sequenceAt)
+                + (Long.parseLong(last.substring(sequenceAt)) + 1);
     }
 
     /** The message is a live job, a copy, or one whose queue was deleted. Sometimes the ID is that of another job. */

@@ -34,7 +34,7 @@ final class TrackedWork {
             return read();
         }
         return switch (random.below(10)) {
-            case 0 -> new JobRequest("XACK " + WITH_GROUP + " " + take());
+            case 0 -> acknowledge();
             case 1 -> fail(random.percent(50) ? "FAIL" : "SILENT");
             case 2, 3 -> fail("FATAL");
             case 4, 5 -> progress(random.oneOf(held));
@@ -52,6 +52,20 @@ final class TrackedWork {
             if (reply.equals(new Reply.Number(1)) && !simulation.mayLackSpace()) {
                 final boolean isTracked = rule.successes().onReportAccepted(since, id);
                 simulation.reached(isTracked ? Outcome.TRACKED_JOB_DONE : Outcome.TRACKED_REPORT_WITHOUT_A_JOB);
+            }
+        });
+    }
+
+    /** Without IFOWNER, it drops a job that has timed out, as a purge does. */
+    private JobRequest acknowledge() {
+        final String id = take();
+        if (random.percent(50)) {
+            return new JobRequest("XACK " + WITH_GROUP + " " + id);
+        }
+        final int since = rule.history().now();
+        return new JobRequest("XACK " + WITH_GROUP + " IFOWNER " + consumer + " " + id, reply -> {
+            if (reply.equals(new Reply.Number(1))) {
+                rule.successes().onAcknowledgedByOwner(since, id);
             }
         });
     }

@@ -4,18 +4,21 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.Result;
+import io.quorumlog.stream.Streams;
 import org.jspecify.annotations.Nullable;
 
-/** XACK. It allocates only for an error. */
+/** XACK. It allocates only for an error or a {@link RunningJobCheck}. */
 public final class AckCommand implements Handler {
     private static final int AFTER_GROUP = 3;
 
     private final OwnerCheck owner = new OwnerCheck();
+    private final RunningJobCheck runningJobs = new RunningJobCheck(owner);
     private int firstId;
 
     @Override
@@ -50,6 +53,11 @@ public final class AckCommand implements Handler {
     }
 
     @Override
+    public boolean prefetch(final Request request, final Call call) {
+        return runningJobs.prefetch(request, firstId, request.argumentCount(), call);
+    }
+
+    @Override
     public Result apply(final Request request, final Call call, final Result result) {
         final Parts parts = call.parts();
         if (!Lookups.selectWithGroup(request, 1, call.streams())) {
@@ -60,11 +68,12 @@ public final class AckCommand implements Handler {
         if (parts.position() == 0 && !ids.hasOnlyIds()) {
             return result.error(Errors.INVALID_ID);
         }
-        return parts.end(
-                call.streams()
-                        .operations()
-                        .acknowledge(ids, owner.consumer(call.streams().groups())),
-                ids,
-                result);
+        final CommandError refusal = runningJobs.refusal();
+        if (refusal != null) {
+            return result.error(refusal);
+        }
+        final Streams streams = call.streams();
+        final long consumer = owner.consumer(streams.groups());
+        return parts.end(streams.operations().acknowledge(ids, consumer), ids, result);
     }
 }

@@ -48,6 +48,10 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
     private final StreamId expectedLast = new StreamId();
     private Generated generated = Generated.ALL;
     private boolean isConditional;
+
+    /** Whether it has IFLAST and a complete ID, as each message of an import has. */
+    private boolean isImport;
+
     private boolean mayCreate;
     private boolean hasTwoKeyOptions;
     private int firstField;
@@ -91,6 +95,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             }
         }
         firstField = arguments.position();
+        isImport = isConditional && generated == Generated.NOTHING;
         arguments.fail(trim.combinationError(false));
         if (arguments.remaining() < 2 || arguments.remaining() % 2 != 0) {
             arguments.fail(Errors.wrongNumberOfArguments(Command.XADD));
@@ -189,7 +194,18 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     @Override
     public Result apply(final Request request, final Call call, final Result result) {
+        if (!isImport && isOutcomeStream(call.streams())) {
+            return result.error(CommandError.aborting("ERR the stream '" + Lookups.text(request.argumentBytes(1))
+                    + "' holds the outcomes of tracked jobs, and gets trimmed; add the message to another stream, or"
+                    + " finish a job with XJOBDONE"));
+        }
         return add(isExisting, planned, call, result);
+    }
+
+    private boolean isOutcomeStream(final Streams streams) {
+        return streams.jobSettings()
+                .outcomeStreams()
+                .contains(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
     }
 
     /** Adds to the selected stream, as an XADD with the ID * and NOKEY does. */

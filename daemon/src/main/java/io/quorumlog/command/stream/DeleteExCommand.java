@@ -38,6 +38,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
     private @Nullable UnsafeBuffer group;
     private Removal.@Nullable Mode mode;
     private final OwnerCheck owner = new OwnerCheck();
+    private final RunningJobCheck runningJobs = new RunningJobCheck(owner);
     private @Nullable StateCheck expected;
     private int first;
     private int count;
@@ -110,6 +111,16 @@ public final class DeleteExCommand implements Handler, LongRequest {
                 : expected.conflict(request, first, first + count, call);
     }
 
+    /** Whether it reports that messages are finished. XDELEX and IFSTATE delete them on purpose instead. */
+    private boolean isReport() {
+        return group != null && expected == null;
+    }
+
+    @Override
+    public boolean prefetch(final Request request, final Call unused) {
+        return !isReport() || runningJobs.prefetch(request, first, first + count, call);
+    }
+
     private boolean select() {
         return streams.select(key, 0, key.capacity())
                 && (group == null || streams.groups().select(group));
@@ -121,6 +132,10 @@ public final class DeleteExCommand implements Handler, LongRequest {
         if (ids.size() < count && select()) {
             return result.error(Errors.INVALID_ID);
         }
+        final CommandError refusal = runningJobs.refusal();
+        if (refusal != null) {
+            return result.error(refusal);
+        }
         final CommandError limit = call.memoryError(bytes());
         if (limit != null) {
             return result.error(limit);
@@ -130,8 +145,7 @@ public final class DeleteExCommand implements Handler, LongRequest {
         if (parts.position() == 0 && select()) {
             final long length = streams.row().length();
             // Without IFSTATE, XACKDEL deletes only finished messages, which is routine in any number.
-            final boolean isRoutine = group != null && expected == null;
-            call.auditRemoval(isRoutine ? 1 : Math.min(count, length), length, request, request.argumentCount());
+            call.auditRemoval(isReport() ? 1 : Math.min(count, length), length, request, request.argumentCount());
         }
         return result.blocking(this);
     }

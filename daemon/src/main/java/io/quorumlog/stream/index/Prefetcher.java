@@ -15,6 +15,15 @@ public final class Prefetcher {
         done = 0;
     }
 
+    /** How many IDs are done, for a command that reads more than their nodes, and so goes through them itself. */
+    public int done() {
+        return done;
+    }
+
+    public void advance() {
+        done++;
+    }
+
     /** Continues with the same IDs, up to a position. Returns false if the rest must wait for the next iteration. */
     public boolean load(final IdList ids, final int end, final StreamTree tree, final WorkBudget work) {
         while (done < end) {

@@ -116,7 +116,6 @@ final class TrackedQueueCliIT {
                 1,
                 "XCFGSET new JOBS workers new:scheduled new:outcomes\nXCFGSET new:outcomes MAXAGE 7200000\n",
                 "has these settings already",
-                "upgrade the queue's workers",
                 "kept for up to 3d",
                 "kept for up to 4d",
                 "\"outcomes\":\"new:outcomes\"",

@@ -75,12 +75,15 @@ final class ChaosProducer implements AutoCloseable {
             return;
         }
         String position = found.get("position");
-        String command = random.nextBoolean() ? "XDEL q " : "XACK q workers ";
-        String request = position.replace("scheduled:", "XDEL q:scheduled ").replace("queue:", command);
-        List<?> replies = client.transact("XJOBGET q " + job, request);
+        // XACK refuses a job until it is taken from its worker.
+        String release = "XNACK q workers FAIL RETRYCOUNT 0 IDS 1 " + position.substring(position.indexOf(':') + 1);
+        boolean acknowledges = random.nextBoolean() && position.startsWith("queue:");
+        String request = position.replace("scheduled:", "XDEL q:scheduled ")
+                .replace("queue:", acknowledges ? "XACK q workers " : "XDEL q ");
+        List<?> replies = client.transact("XJOBGET q " + job, acknowledges ? release : "EXISTS q", request);
         boolean wasStillThere =
                 position.equals(jobRecord(replies.get(0)).values().get("position"));
-        recordRemoval(job, "unknown", wasStillThere && replies.get(1).equals(1L));
+        recordRemoval(job, "unknown", wasStillThere && replies.get(2).equals(1L));
     }
 
     private void recordRemoval(String job, String state, boolean isConfirmed) {

@@ -119,15 +119,12 @@ final class StreamEdits {
         final MessageId id = request.id("id");
         final TrackedJobs jobs = TrackedJobs.of(client, stream, group);
         final String position = JobPlace.QUEUE.at(id);
-        String warning = "";
         if (jobs != null && jobs.get(position).isTracked()) {
-            if (jobs.cancel(position, "ready", "running", "retrying").isChanged()) {
-                return "Acknowledged " + id + ". Its tracked job is canceled.";
-            }
-            warning = NOW_UNKNOWN;
+            jobs.cancel(position, "ready", "running", "retrying").require("the tracked job at " + id);
+            return "Acknowledged " + id + ". Its tracked job is canceled.";
         }
         final long changed = number(new StreamActions(client).change("XACK", stream, group, id));
-        return ifPending(changed, "Acknowledged ", request) + warning;
+        return ifPending(changed, "Acknowledged ", request);
     }
 
     private static String changeQueue(final Request request, final QueueActions queue) throws Refusal {

@@ -29,13 +29,22 @@ public final class DoneMeansSuccess extends SimulationInvariant {
         if (succeeded.contains(messageId)) {
             return true;
         }
+        requirePlain(since, messageId);
+        return false;
+    }
+
+    /** XACK with IFOWNER has returned 1, which it must not for a tracked job. */
+    public void onAcknowledgedByOwner(final int since, final String messageId) {
+        requirePlain(since, messageId);
+    }
+
+    private void requirePlain(final int since, final String messageId) {
         if (!history.wasEver(
                 since,
                 state -> state.pending().contains(messageId)
                         && state.inQueue(messageId).isEmpty())) {
             throw broken("the success of " + messageId + " is confirmed, but has left no outcome");
         }
-        return false;
     }
 
     void onDone(final ObservedJob job, final ObservedJobMessage outcome) {

@@ -157,11 +157,6 @@ final class QueueCreation {
         }
         // If JOBS is refused, MAXAGE must not reach a stream that has another purpose.
         keepResults.ifPresent(command -> send(List.<byte[][]>of(command), printer));
-        if (hasGroup && tracked == null && options.has(TRACKED)) {
-            session.errors()
-                    .line(
-                            "upgrade the queue's workers before you submit a tracked job, because one that ends with XACK becomes unknown");
-        }
         if (!trims) {
             session.errors().line("the stream existed, so it keeps finished jobs; to remove them, add " + TRIM_ACKED);
         }
