@@ -9,7 +9,10 @@ import io.quorumlog.request.Result;
 import io.quorumlog.stream.JobPlace;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.BatchRenewal;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +94,9 @@ final class JobDoneCommand extends JobWriteCommand {
         if (!isPending(request)) {
             return result.integer(0);
         }
+        final IdList ending = new IdList();
+        ending.add(id);
+        BatchRenewal.beforeEnding(ending, 0, PendingCursor.ANY_CONSUMER, streams);
         final GroupWriter writer = streams.groups().writer();
         final int bytes = writer.acknowledgeBytes(1);
         final boolean isAccepted = outcome == null ? streams.writer().reserve(bytes) : outcome.store(bytes);

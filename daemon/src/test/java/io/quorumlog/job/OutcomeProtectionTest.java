@@ -135,4 +135,17 @@ class OutcomeProtectionTest extends TrackedQueueFixture {
         assertEquals("1", ask("XACK q g " + take()));
         assertEquals("running", state(job));
     }
+
+    @Test
+    void reportOfATrackedJobRenewsItsOrderedBatch() {
+        policy("REDELIVER 2500 ORDERBY f");
+        submit("a", "FIELDS f a");
+        submit("b", "FIELDS f b");
+        run("XREADGROUP GROUP g c STREAMS q >");
+        member.idle(2);
+        finish(messageId("key:a"), "r");
+        member.idle(2);
+
+        assertEquals("running", state("key:b"));
+    }
 }

@@ -11,14 +11,17 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Parts;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.queue.BatchRenewal;
 import org.jspecify.annotations.Nullable;
 
-/** XACK. It allocates only for an error or a {@link RunningJobCheck}. */
+/** XACK. It allocates only for an error, a {@link RunningJobCheck} or a {@link BatchRenewal}. */
 public final class AckCommand implements Handler {
     private static final int AFTER_GROUP = 3;
 
     private final OwnerCheck owner = new OwnerCheck();
     private final RunningJobCheck runningJobs = new RunningJobCheck(owner);
+    private final IdList ending = new IdList();
     private int firstId;
 
     @Override
@@ -74,6 +77,20 @@ public final class AckCommand implements Handler {
         }
         final Streams streams = call.streams();
         final long consumer = owner.consumer(streams.groups());
+        if (streams.groups().row().policy().isOrdered()) {
+            BatchRenewal.beforeEnding(peek(ids), 0, consumer, streams);
+        }
         return parts.end(streams.operations().acknowledge(ids, consumer), ids, result);
+    }
+
+    /** Lists the next IDs, and leaves the cursor where it is. */
+    private IdList peek(final ArgumentCursor ids) {
+        final int position = ids.position();
+        ending.clear();
+        while (ids.hasNext() && ending.size() < BatchRenewal.MAX_MESSAGES) {
+            ending.add(ids.id());
+        }
+        ids.at(position);
+        return ending;
     }
 }

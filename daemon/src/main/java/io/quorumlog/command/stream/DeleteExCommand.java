@@ -21,6 +21,7 @@ import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.BatchRenewal;
 import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -168,6 +169,9 @@ public final class DeleteExCommand implements Handler, LongRequest {
     @Override
     public Result poll(final Result result) {
         final boolean exists = ids.size() == count && select();
+        if (exists && isReport()) {
+            BatchRenewal.beforeEnding(ids, parts.position(), owner.consumer(streams.groups()), streams);
+        }
         final Removal removal = new Removal(streams, Objects.requireNonNullElse(mode, Removal.Mode.KEEPREF));
         if (exists) {
             removal.requireOwner(owner.consumer(streams.groups()));

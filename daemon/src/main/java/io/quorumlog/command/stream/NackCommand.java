@@ -18,6 +18,7 @@ import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.queue.BatchRenewal;
 import io.quorumlog.stream.queue.DeadLetter;
 import io.quorumlog.stream.queue.DeliveryGate;
 import org.jspecify.annotations.Nullable;
@@ -242,8 +243,12 @@ public final class NackCommand implements Handler {
             return result.error(refusal);
         }
         boolean isDone = ids.size() == 0;
+        if (!isDone && expected == null && !isForced) {
+            BatchRenewal.beforeEnding(ids, 0, PendingCursor.ANY_CONSUMER, streams);
+        }
         final long group = isDone ? 0 : streams.groups().row().number;
-        if (deadLetterIndex > 0) {
+        // A renewal leaves the writer at another message.
+        if (deadLetterIndex > 0 && streams.groups().writer().isPending(ids.get(0))) {
             isDone = new DeadLetter(streams, failures)
                             .move(
                                     ids.get(0),

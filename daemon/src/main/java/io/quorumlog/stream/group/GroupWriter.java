@@ -562,6 +562,16 @@ public final class GroupWriter {
         due.onAssigned(1, timeMs, deliveries);
     }
 
+    /** Changes only the delivery time of a message that has a consumer. Returns the previous one. */
+    public long renew(final StreamId id, final long timeMs) {
+        final long owner = editor.find(id);
+        final long beforeMs = editor.deliveredMs();
+        due.onAssigned(-1, beforeMs, editor.deliveries());
+        editor.set(id, owner, timeMs, editor.deliveries());
+        due.onAssigned(1, timeMs, editor.deliveries());
+        return beforeMs;
+    }
+
     /** Changes the delivery time of a pending message and the rest of its run. Needs no {@link #store}. */
     public void setTimeOfRun(final StreamId id, final long timeMs) {
         editor.flush();

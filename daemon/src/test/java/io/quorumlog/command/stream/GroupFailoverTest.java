@@ -52,6 +52,23 @@ class GroupFailoverTest {
         return successor;
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void renewalOfAnOrderedBatchSurvivesTheLeader(final boolean isAtLeader) {
+        cluster.awaitAllFollow();
+        cluster.forwarding();
+        final String rival = "XREADGROUP GROUP g b STREAMS s >";
+        leader.ask("XGROUP POLICY s g REDELIVER 4000 ORDERBY k", "XADD s 1 k a", "XADD s 2 k b", READ);
+        cluster.run(3000);
+        assertEquals(":1", (isAtLeader ? leader : cluster.except(leader).get(0)).ask("XACK s g 1"));
+
+        final Member successor = kill();
+        cluster.run(2500);
+        assertEquals(List.of(), ids(successor.ask(rival)));
+        cluster.run(3000);
+        assertEquals(List.of(2), ids(successor.ask(rival)));
+    }
+
     /** A worker saves a commit this way, so its acknowledgment must not wait for the next job. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
