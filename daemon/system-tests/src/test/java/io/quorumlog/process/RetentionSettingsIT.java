@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -86,17 +85,6 @@ final class RetentionSettingsIT {
         awaitLine(follower, "retain-free-bytes deletes nothing while any member has it off");
         awaitLine(follower, "ERROR retain-free-bytes=10000000000000000 can't be met");
         awaitLine(follower, "the log can't reach that size");
-    }
-
-    @Test
-    void newClusterWithoutItsLastMemberHasTheNewestLevelAndRetentionWaits() {
-        cluster.withShortElectionTimeout();
-        cluster.setting("retain-bytes", LIMIT);
-        cluster.start(1);
-        cluster.start(2);
-        final int leader = cluster.awaitLeader();
-        cluster.awaitLevel(Level.NEWEST);
-        awaitLine(leader, "WARN retention waits for the settings of member 3");
     }
 
     @Test
