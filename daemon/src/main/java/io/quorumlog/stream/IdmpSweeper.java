@@ -7,12 +7,13 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableScan;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes a leader visit all {@link IdmpRows}, a slice per iteration. It deletes those that have expired. An ID is
+ * Makes a leader visit the {@link IdmpRows} of one kind, a slice per iteration. It deletes those that have expired. An ID is
  * remembered until then, so clocks never make members disagree.
  */
 public final class IdmpSweeper implements BackgroundTask {
@@ -28,24 +29,31 @@ public final class IdmpSweeper implements BackgroundTask {
     private final Proposer proposer;
     private final Streams streams;
     private final IdmpRows ids;
+    private final byte type;
     private final TableScan scan;
 
     private long notBeforeNs = Long.MIN_VALUE;
     private long versionAtStart = -1;
     private long nextExpiryMs;
 
-    public IdmpSweeper(final Raft raft, final ReplicatedTable table, final Proposer proposer, final Streams streams) {
+    public IdmpSweeper(
+            final Raft raft,
+            final ReplicatedTable table,
+            final Proposer proposer,
+            final Streams streams,
+            final RowKind kind) {
         this.raft = raft;
         this.proposer = proposer;
         this.streams = streams;
         rows = table.rows();
-        scan = new TableScan(rows, IdmpRows.TYPE);
+        type = kind.type;
+        scan = new TableScan(rows, type);
         ids = streams.idmp();
     }
 
     @Override
     public void onIteration(final long nowNs) {
-        if ((!scan.isRunning() && rows.count(IdmpRows.TYPE) == 0) || !mayDelete()) {
+        if ((!scan.isRunning() && rows.count(type) == 0) || !mayDelete()) {
             return;
         }
         if (!scan.isRunning()
@@ -57,7 +65,7 @@ public final class IdmpSweeper implements BackgroundTask {
         }
         if (scan.isRunning() && !visitSlice()) {
             scan.stop();
-            notBeforeNs = nowNs + PAUSE_NS + rows.count(IdmpRows.TYPE) * PAUSE_NS_PER_ROW;
+            notBeforeNs = nowNs + PAUSE_NS + rows.count(type) * PAUSE_NS_PER_ROW;
         }
         proposer.endBatch();
     }

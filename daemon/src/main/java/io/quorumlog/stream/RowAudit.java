@@ -70,7 +70,10 @@ public final class RowAudit {
             checkGroups(stream.number);
             checkIdempotentIds(stream.number);
         }
-        final int allRows = rows.count(GroupKey.GROUP) + rows.count(GroupKey.CONTENT) + rows.count(IdmpRows.TYPE);
+        final int allRows = rows.count(GroupKey.GROUP)
+                + rows.count(GroupKey.CONTENT)
+                + rows.count(IdmpRows.TYPE)
+                + rows.count(IdmpRows.EXTRA_TYPE);
         Invariant.check(
                 visitedRows == allRows, "rows of groups or idempotent IDs belong to no stream, group or consumer");
     }
@@ -164,9 +167,15 @@ public final class RowAudit {
 
     /** Only its slot makes an ID expire, so each must have exactly one. */
     private void checkIdempotentIds(final long stream) {
+        final long unpaired = countUnpaired(IdmpRows.TYPE, stream) + countUnpaired(IdmpRows.EXTRA_TYPE, stream);
+        Invariant.check(unpaired == 0, "a stream's idempotent IDs differ from their slots");
+    }
+
+    /** Returns the number of IDs minus that of slots. */
+    private long countUnpaired(final byte type, final long stream) {
         final Row row = key.row;
         long unpaired = 0;
-        for (boolean has = key.begin(IdmpRows.TYPE, stream).findFrom(); has; has = key.next()) {
+        for (boolean has = key.begin(type, stream).findFrom(); has; has = key.next()) {
             if (row.keyLength() == IdmpRows.ID_KEY_LENGTH) {
                 unpaired++;
             } else if (row.keyLength() == IdmpRows.SLOT_KEY_LENGTH) {
@@ -178,7 +187,7 @@ public final class RowAudit {
             }
             visitedRows++;
         }
-        Invariant.check(unpaired == 0, "a stream's idempotent IDs differ from their slots");
+        return unpaired;
     }
 
     private void check(final boolean holds, final String finding) {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What XCFGSET sets.
  *
+ * @param idmpMaxIds 0 unless IDMP-MAXSIZE is set, or the feature level allows no extra IDs
  * @param maxAgeMs 0 if there is no limit
  * @param keyField the value of REPLACEBY, which is suspended without a schedule
  */
@@ -26,6 +27,10 @@ public record StreamSettings(
                 streams.policies().countLimit(),
                 streams.schedules().settings(),
                 streams.schedules().keys().field());
+    }
+
+    public int guaranteedIds() {
+        return IdmpRows.guaranteed(idmpMaxIds);
     }
 
     public boolean hasIdmpOf(final StreamSettings other) {

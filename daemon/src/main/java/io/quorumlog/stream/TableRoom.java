@@ -83,7 +83,7 @@ public final class TableRoom {
             case GROUP -> bytes(RowKind.GROUP, 1) < share || (used < limit - limit / 16 && !groups.hasAny());
             // Only workers empty a group, and DeliveryGate bounds the consumers that the pruner must keep.
             case CONSUMER -> groups.row().policy().isLimited() || groups.row().pending() > 0 || hasForConsumers();
-            case IDEMPOTENT_ID -> bytesOfStream(RowKind.IDEMPOTENT_ID) < share;
+            case IDEMPOTENT_ID -> idBytes(prefix.capacity()) < share;
             case SCHEDULED_MESSAGE -> bytesOfStream(RowKind.SCHEDULE) + bytesOfStream(RowKind.SCHEDULE_KEY) < share;
             case TRACKED_JOB -> bytesOfStream(RowKind.TRACKED_JOB) < share;
             case DELETION_MARK -> bytesOfStream(RowKind.DELETION_MARK) < share;
@@ -102,10 +102,10 @@ public final class TableRoom {
         if (TableShare.isUnlimited(used + used / 8, limit)) {
             return true;
         }
-        final long allIds = bytes(RowKind.IDEMPOTENT_ID, 1);
+        final long allIds = idBytes(1);
         final long spare = allIds / 8;
         final boolean leavesRoom = allIds + spare < TableShare.of(used + spare, limit);
-        if (leavesRoom || bytesOfStream(RowKind.IDEMPOTENT_ID) < TableShare.least(used, limit) / 2) {
+        if (leavesRoom || idBytes(prefix.capacity()) < TableShare.least(used, limit) / 2) {
             return true;
         }
         warn(Use.IDEMPOTENT_ID);
@@ -141,6 +141,12 @@ public final class TableRoom {
 
     private long streamBytes() {
         return bytes(RowKind.STREAM, 1) + bytes(RowKind.INDEX_LEVEL, 1);
+    }
+
+    /** Without the IDs of extra slots, which count towards no share. */
+    private long idBytes(final int prefixLength) {
+        final long extraIds = bytes(RowKind.EXTRA_ID_SLOT, prefixLength) / IdmpRows.SLOT_ROW_BYTES;
+        return bytes(RowKind.IDEMPOTENT_ID, prefixLength) - extraIds * IdmpRows.ID_ROW_BYTES;
     }
 
     public long bytesOfStream(final RowKind kind) {

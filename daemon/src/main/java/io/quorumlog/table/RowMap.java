@@ -27,6 +27,9 @@ public final class RowMap {
     /** What a row counts in {@link #bytes} beside its key and value. */
     public static final int ROW_OVERHEAD = Page.ROW_OVERHEAD;
 
+    /** The size of a {@link RowKind#EXTRA_ID_SLOT} together with the row of its ID. */
+    public static final int EXTRA_ID_BYTES = 104;
+
     private static final int HINT_BITS = 14;
     /** A hint is a page number followed by a slot. Even the smallest rows leave a page with fewer slots than this allows. */
     private static final int SLOT_BITS = 10;
@@ -504,9 +507,13 @@ public final class RowMap {
         return bytes;
     }
 
-    /** The part of that which {@code table-bytes} limits. Failure records have a budget of their own. */
+    /** The part of that which {@code table-bytes} limits. Failure records and extra idempotent IDs have budgets of their own. */
     public long limitedBytes() {
-        return bytes - bytes(RowKind.FAILURE.type);
+        return bytes - bytes(RowKind.FAILURE.type) - extraIdBytes();
+    }
+
+    public long extraIdBytes() {
+        return (long) count(RowKind.EXTRA_ID_SLOT.type) * EXTRA_ID_BYTES;
     }
 
     /** The size of the rows whose key starts with these bytes. If they fill many pages, it is estimated from a sample. */

@@ -51,6 +51,7 @@ class TableFloodTest extends QueueFixture {
             case STREAM -> this::floodStreams;
             case INDEX_LEVEL -> this::floodIndexes;
             case IDEMPOTENT_ID -> this::floodIdempotentIds;
+            case EXTRA_ID_SLOT -> this::floodExtraIds;
             case SCHEDULE -> () -> floodSchedule("", 430_000);
             case SCHEDULE_KEY -> () -> floodSchedule(" REPLACEBY k", 143_000);
             case KEY_FIELD -> () -> floodStreamSettings("SCHEDULE at target REPLACEBY k");
@@ -115,6 +116,17 @@ class TableFloodTest extends QueueFixture {
         assertEquals(added, member.number("XLEN s"), "an ID was forgotten");
         member.idle(105);
         assertEquals(0, askEach(added / 2, "XADD s IDMP q# job * f v"));
+    }
+
+    private void floodExtraIds() {
+        for (int i = 0; i < 5; i++) {
+            assertEquals(0, askEach(FLOOD / 5, "XADD s IDMP p" + i + " # * f v"));
+        }
+        final long extraBytes = member.replica.table().rows().extraIdBytes();
+        assertTrue(extraBytes > TABLE_BYTES / 16 && extraBytes <= TABLE_BYTES / 8, extraBytes + " bytes");
+        assertOthersWork();
+        member.idle(105);
+        assertEquals(0, member.replica.table().rows().extraIdBytes());
     }
 
     private void floodSchedule(final String options, final double documented) {

@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.request.Errors;
+import io.quorumlog.stream.RowAudit;
+import io.quorumlog.stream.index.ImpliedRows;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableLimits;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +33,143 @@ class IdempotentIdsTest {
     }
 
     private int rows() {
-        return member.replica.table().rows().count((byte) 'd');
+        return table().count((byte) 'd') + table().count((byte) 'e');
+    }
+
+    private RowMap table() {
+        return member.replica.table().rows();
+    }
+
+    /** Sends a request for each of the numbers, which replaces its {@code #}. Returns how many messages that adds. */
+    private long pipeline(final String request, final int first, final int last) {
+        final long before = member.number("XLEN a");
+        for (int from = first; from <= last; from += 500) {
+            member.ask(IntStream.rangeClosed(from, Math.min(last, from + 499))
+                    .mapToObj(i -> request.replace("#", Integer.toString(i)))
+                    .toArray(String[]::new));
+        }
+        return member.number("XLEN a") - before;
+    }
+
+    private long addAll(final String producer, final int first, final int last) {
+        return pipeline("XADD a IDMP " + producer + " # * f v", first, last);
+    }
+
+    private void startAtOldestLevel() {
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT, Level.OLDEST);
+    }
+
+    private void raiseLevel() {
+        member.maxLevel = Level.NEWEST;
+        member.restart();
+        member.number("LEVEL " + Level.NEWEST);
+    }
+
+    @AfterEach
+    void logYieldsTheSameConsistentRows() {
+        final ReplicatedTable loaded = new ReplicatedTable(member.log, TableLimits.DEFAULT, new ImpliedRows());
+        loaded.loadOffline();
+        RowAudit.of(loaded.rows());
+        assertEquals(table().bytes(), loaded.rows().bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XADD a IDMP p # * f v", "XADD a IDMPAUTO p * f #"})
+    void repeatedPipelineIsStoredOnce(final String request) {
+        assertEquals(101, pipeline(request, 1, 101));
+        assertEquals(0, pipeline(request, 1, 101));
+    }
+
+    @Test
+    void repeatedLongTransactionIsStoredOnce() {
+        final String[] commands = IntStream.range(0, 150)
+                .mapToObj(i -> "XADD a IDMP p " + i + " * f v")
+                .toArray(String[]::new);
+        assertEquals(exec(member.client, commands), exec(member.client, commands));
+        assertEquals(150, member.number("XLEN a"));
+    }
+
+    @Test
+    void defaultKeepsTenThousandIdsAndReportsAHundred() {
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 3600");
+        assertEquals(10_500, addAll("p", 1, 10_500));
+        member.restart();
+        assertEquals(0, addAll("p", 501, 10_500));
+        assertEquals(1, addAll("p", 500, 500));
+        assertTrue(member.ask("XINFO CONFIG a").endsWith("idmp-maxsize :100"));
+        assertEquals(9900 * 104, table().bytes() - table().limitedBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 150})
+    void explicitSizeHolds(final int size) {
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-MAXSIZE " + size, "XCFGSET a IDMP-DURATION 50");
+        addAll("p", 0, size);
+        assertEquals(0, addAll("p", 1, size));
+        assertEquals(1, addAll("p", 0, 0));
+        assertEquals(table().bytes(), table().limitedBytes());
+    }
+
+    @Test
+    void extraIdsStartWithTheirLevel() {
+        startAtOldestLevel();
+        addAll("p", 1, 150);
+        assertEquals(2 * 100 + 1, table().count((byte) 'd'));
+        assertEquals(0, table().count((byte) 'e'));
+
+        raiseLevel();
+        assertEquals(0, addAll("p", 51, 150));
+        assertEquals(500, addAll("p", 151, 650));
+        assertEquals(0, addAll("p", 151, 650));
+    }
+
+    @Test
+    void sizeThatTheOldestLevelHasStoredHolds() {
+        startAtOldestLevel();
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 50");
+        raiseLevel();
+        addAll("p", 0, 100);
+        assertEquals(1, addAll("p", 0, 0));
+    }
+
+    @Test
+    void extraIdsTakeNoRoomFromGuaranteedOnes() {
+        final int tableBytes = 256 << 10;
+        final long[] accepted = new long[2];
+        for (final int level : new int[] {Level.OLDEST, Level.NEWEST}) {
+            member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(tableBytes), level);
+            for (int producer = 0; producer < 10; producer++) {
+                assertEquals(777, addAll("p" + producer, 1, 777));
+            }
+            assertTrue(table().bytes() - table().limitedBytes() <= tableBytes / 8);
+            accepted[level - Level.OLDEST] = pipeline("XADD a IDMP q# 1 * f v", 1, 2000);
+            for (int producer = 0; producer < 10; producer++) {
+                assertEquals(0, addAll("p" + producer, 678, 777));
+            }
+        }
+        assertTrue(accepted[0] > 0 && accepted[0] < 2000, accepted[0] + " producers fit");
+        assertEquals(accepted[0], accepted[1], accepted[0] / 100.0);
+    }
+
+    @Test
+    void busyProducersLeaveExtraIdsToANewOne() {
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(1 << 20));
+        addAll("p", 1, 3000);
+        addAll("q", 1, 3000);
+        assertEquals(200, addAll("r", 1, 200));
+        assertEquals(0, addAll("r", 1, 200));
+    }
+
+    @Test
+    void extraIdsExpire() {
+        addAll("p", 1, 300);
+        member.idle(60);
+        addAll("p", 301, 400);
+        member.idle(45);
+        assertEquals(2 * 100 + 1, rows());
+        assertEquals(0, addAll("p", 301, 400));
+        member.idle(60);
+        assertEquals(0, rows());
     }
 
     @Test
@@ -105,6 +247,7 @@ class IdempotentIdsTest {
     void rowsAreDeletedWithTheirStream(final String deletion) {
         member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 1000");
         final String id = add("p 1");
+        addAll("q", 1, 200);
         member.ask(deletion);
         member.idle(2);
         assertEquals(0, rows());
