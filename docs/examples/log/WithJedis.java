@@ -46,7 +46,7 @@ public class WithJedis {
         long wanted = Long.parseLong(saved[1]) + 1;
         while (true) {
             try {
-                CommandArguments next = new CommandArguments(Command.READ).addObjects(wanted, "BLOCK", 1000, "FRESH");
+                CommandArguments next = new CommandArguments(Command.READ).addObjects(wanted, "BLOCK", 1000);
                 List<?> entries = (List<?>) log.executeCommand(next);
                 if (!clusterId(log).equals(cluster)) {
                     System.err.println("the position belongs to another cluster: " + cluster);

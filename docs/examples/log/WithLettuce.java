@@ -23,7 +23,7 @@ public class WithLettuce {
         @Command("APPEND")
         Long append(String payload);
 
-        @Command("READ ?0 BLOCK ?1 FRESH")
+        @Command("READ ?0 BLOCK ?1")
         List<Object> read(long from, long blockMs);
 
         @Command("STATUS ?0")

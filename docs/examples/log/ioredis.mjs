@@ -24,7 +24,7 @@ let wanted = Number(last) + 1;
 while (true) {
   let entries, found;
   try {
-    entries = await log.call("READ", wanted, "BLOCK", 2000, "FRESH");
+    entries = await log.call("READ", wanted, "BLOCK", 2000);
     found = await clusterId();
   } catch (error) {
     if (error.message.startsWith("TRIMMED")) {

@@ -38,7 +38,7 @@ func main() {
 	clusterID := regexp.MustCompile(`cluster_id:(\w*)`)
 	for {
 		var status string
-		entries, err := log.Do(ctx, "READ", last+1, "BLOCK", 2000, "FRESH").Slice()
+		entries, err := log.Do(ctx, "READ", last+1, "BLOCK", 2000).Slice()
 		if err == nil {
 			status, err = log.Do(ctx, "STATUS", "node").Text()
 		}

@@ -27,7 +27,7 @@ while (true) {
     if (!log.isOpen) {
       await log.connect();
     }
-    entries = await call("READ", wanted, "BLOCK", 2000, "FRESH");
+    entries = await call("READ", wanted, "BLOCK", 2000);
     found = await clusterId();
   } catch (error) {
     if (error.message.startsWith("TRIMMED")) {

@@ -28,7 +28,7 @@ cluster, last = position.read_text().split() if position.exists() else (cluster_
 wanted = int(last) + 1
 while True:
     try:
-        entries = log.execute_command("READ", wanted, "BLOCK", 2000, "FRESH")
+        entries = log.execute_command("READ", wanted, "BLOCK", 2000)
         if cluster_id() != cluster:
             raise SystemExit(f"the position belongs to another cluster: {cluster}")
     except redis.RedisError as error:

@@ -55,7 +55,7 @@ final class TailIT {
 
         private void follow(final int id) {
             try (RespClient client = cluster.client(id)) {
-                assertEquals("OK", client.call("TAIL", last + 1));
+                assertEquals("OK", client.call("TAIL", last + 1, "STALE"));
                 for (int i = 0; i < ENTRIES_PER_TAIL && !isEnded; i++) {
                     final RespClient.Entry entry = RespClient.Entry.of(client.receive());
                     assertTrue(entry.index() > last, () -> entry.index() + " behind " + last);

@@ -386,9 +386,9 @@ final class FaultInjector {
         try {
             final RespClient client = cluster.client(id);
             for (int i = 0; i < UNREAD_REQUESTS; i++) {
-                client.send("READ", 1, "COUNT", 1_000);
+                client.send("READ", 1, "COUNT", 1_000, "STALE");
             }
-            client.send("TAIL", 1);
+            client.send("TAIL", 1, "STALE");
             lasts(Fault.UNREAD_REPLIES, "" + id, client::close);
         } catch (final UncheckedIOException gone) {
             history.event(Fault.UNREAD_REPLIES + " " + id + ": " + gone);

@@ -119,9 +119,9 @@ final class RawClient implements Runnable {
         final int count = 1 + random.nextInt(100);
         inFlight.add(history.ask(number, connection, Kind.READ, from, count, null));
         if (random.nextBoolean()) {
-            client.send("READ", from, "COUNT", count);
+            client.send("READ", from, "COUNT", count, "STALE");
         } else {
-            client.send("READ", from, "COUNT", count, "BLOCK", 1 + random.nextInt(BLOCK_MS));
+            client.send("READ", from, "COUNT", count, "BLOCK", 1 + random.nextInt(BLOCK_MS), "STALE");
         }
     }
 
@@ -188,7 +188,7 @@ final class RawClient implements Runnable {
         final Operation tail = history.ask(number, connection, Kind.TAIL, from, 0, null);
         final List<LogEntry> entries = new ArrayList<>();
         try {
-            client.send("TAIL", from);
+            client.send("TAIL", from, "STALE");
             final Object began = client.receiveBytes();
             if (!"OK".equals(began)) {
                 tail.wrong(history.nowNs(), describe(began));

@@ -214,7 +214,7 @@ final class TormentRun implements AutoCloseable {
         try (RespClient client = cluster.client(id)) {
             long next = 1;
             while (next <= last) {
-                client.send("READ", next, "COUNT", READ_AT_ONCE);
+                client.send("READ", next, "COUNT", READ_AT_ONCE, "STALE");
                 final List<?> piece = (List<?>) client.receiveBytes();
                 if (piece.isEmpty()) {
                     throw new AssertionError(
