@@ -92,9 +92,6 @@ public interface Admin {
      */
     default void onAudit(final AuditKind kind, final String text, final @Nullable String user, final String address) {}
 
-    /** Logs a mistake that the client itself may not notice. The lines are rate-limited. */
-    default void onClientWarning(final String text) {}
-
     /** Logs that the watchdog has ended requests. The lines are rate-limited. */
     default void onRequestsEnded(final String report) {}
 

@@ -16,6 +16,7 @@ public final class ClientProfile {
     private long lastRequestNs;
     private @Nullable Command lastCommand;
     private String name = "";
+    private @Nullable String refusedDatabase;
     private boolean isSubscriber;
     private boolean isLibrary;
     private boolean hasFoundLeader;
@@ -52,6 +53,15 @@ public final class ClientProfile {
 
     public void setName(final String newName) {
         name = newName;
+    }
+
+    /** The index of a refused SELECT, until the client selects database 0; otherwise null. */
+    public @Nullable String refusedDatabase() {
+        return refusedDatabase;
+    }
+
+    public void setRefusedDatabase(final @Nullable String index) {
+        refusedDatabase = index;
     }
 
     /** Whether this connection has run a command. Commands with the flag {@code PIPELINED} are not recorded. */

@@ -124,11 +124,6 @@ record ReplicaAdmin(
     }
 
     @Override
-    public void onClientWarning(final String text) {
-        environment.listener().onClientWarning(text);
-    }
-
-    @Override
     public void onRequestsEnded(final String report) {
         environment.listener().onRequestsEnded(report);
     }

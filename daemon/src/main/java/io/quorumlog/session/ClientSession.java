@@ -145,7 +145,7 @@ public final class ClientSession {
                     // Its bytes are gone, so the request can't be offered again. Its reply waits instead.
                     onAttempt(true); // It may have waited, while its user still had more permissions.
                     position += parser.consumed();
-                    sessions.dispatcher().onRefused(parser.request().command(), context);
+                    sessions.dispatcher().onRefused(parser.request(), context);
                     failLate(
                             Errors.oversize(parser.request(), context.auth(), maxEntryBytes, parser.maxRequestBytes()));
                 }

@@ -163,6 +163,17 @@ class ClientSessionAuthTest {
         sessions.setPolicy(new AccessPolicy(anonymous, new Users(users), false));
     }
 
+    @Test
+    void selectThatIsRefusedBeforeTheLoginStillCounts() {
+        final FakeClient other = client();
+        final FakeClient zero = client();
+        other.line("SELECT 1", "AUTH admin nimda", "READ 2");
+        zero.line("SELECT 0", "AUTH admin nimda", "READ 2");
+
+        assertTrue(other.replies().contains("+OK\r\n-ERR this connection has sent SELECT '1'"));
+        assertTrue(zero.replies().endsWith("+OK\r\n*0\r\n"));
+    }
+
     private FakeClient client() {
         return new FakeClient(sessions);
     }

@@ -72,26 +72,9 @@ public final class ConnectionCommands {
         }
         context.replies().speakResp3(false);
         context.profile().setName("");
+        context.profile().setRefusedDatabase(null);
         context.auth().logOut();
         return result.reply(replies -> replies.simpleString("RESET".getBytes(StandardCharsets.US_ASCII)));
-    }
-
-    public static Result select(final Request request, final CommandContext context, final Result result) {
-        final long database = request.argumentAsLong(1);
-        if (database == 0) {
-            return result.ok();
-        }
-        final String error = "ERR index must be 0, the only database, not '" + request.echo(1) + "'";
-        if (database < 0) {
-            return result.error(error);
-        }
-        // Some libraries ignore the error.
-        final String consequence = "its commands use database 0, so remove /" + database
-                + " from its URL, and prefix stream names instead";
-        context.admin()
-                .onClientWarning("the client at " + context.auth().address() + " has selected database " + database
-                        + ", which does not exist; " + consequence);
-        return result.error(error + "; if this client continues, " + consequence);
     }
 
     /** redis-cli asks for command documentation, and does without it. */

@@ -1,7 +1,7 @@
 package io.quorumlog.languages;
 
-import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
@@ -48,7 +48,7 @@ final class HandshakesIT {
     }
 
     @Test
-    void oldRedisPyParsesClientInfoAndAnIgnoredSelectIsLogged() {
+    void oldRedisPyParsesClientInfoAndIoredisCannotFlushAnotherDatabase() {
         Library.REDIS_PY_4.assume();
         Library.IOREDIS.assume();
         cluster.startAll();
@@ -59,10 +59,10 @@ final class HandshakesIT {
                 RunningProgram node = Library.IOREDIS.start(
                         cluster.directory(),
                         "import Redis from 'ioredis'; console.log(await new Redis(" + url
-                                + "/1').on('error', () => {}).ping());")) {
+                                + "/1').on('error', () => {}).flushdb().catch(e => e.message));")) {
             assertEquals(List.of("-1"), python.awaitEnd());
-            node.awaitLines("a reply", lines -> lines.contains("PONG"));
-            untilTrue("the warning", () -> cluster.node(1).output().contains("its commands use database 0"));
+            final List<String> lines = node.awaitLines("a reply", all -> !all.isEmpty());
+            assertTrue(lines.get(0).startsWith("ERR this connection has sent SELECT '1'"), lines::toString);
         }
     }
 }
