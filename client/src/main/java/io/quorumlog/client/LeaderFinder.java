@@ -71,8 +71,7 @@ final class LeaderFinder {
     private ServerAddress named; // as the leader, by the node that was asked last; or null
     private int first; // of servers: where a round begins, so that one dead server isn't asked first each time
     private ServerAddress namedBy; // the follower that named the leader, until it fails; or null
-    private ServerAddress informed; // a voter that knew a leader when the members were last refreshed, or null
-    private ServerAddress reader; // where reads went when their node was cut off, until it fails; or null
+    private ServerAddress reader; // the node that served the last read, until it fails; or null
     private final boolean isForJobs;
     private long newestTerm; // the highest one for which a node has named a leader
     private int newestLeaderId;
@@ -103,24 +102,9 @@ final class LeaderFinder {
         namedBy = null;
     }
 
-    /** This voter has just named a leader; null if none has. */
-    synchronized void informedIs(ServerAddress address) {
-        informed = address;
-    }
-
-    /**
-     * The node at this address knows no leader. Moves reads to a voter that does, and returns false if there is none.
-     * The node does not become suspect, because in an outage it may be the only one that can still serve reads.
-     */
-    synchronized boolean moveReadsFrom(ServerAddress address) {
-        if (informed == null) {
-            return false;
-        }
-        if (address.equals(leader)) {
-            leader = null;
-        }
-        reader = informed;
-        return true;
+    /** This node has served a read. Later reads start there, and not at a node that is cut off from the leader. */
+    synchronized void readerIs(ServerAddress address) {
+        reader = address;
     }
 
     /** Returns whether another node leads in a higher term than the connection's. That one is then tried first. */
@@ -256,7 +240,7 @@ final class LeaderFinder {
     /**
      * The nodes to try, best first: the leader, then by {@link Rank}, and within a rank the given addresses before the
      * other members; those that did not answer lately only if there are no others. For reads, the node of
-     * {@link #moveReadsFrom} is the first of its rank.
+     * {@link #readerIs} is the first of its rank.
      */
     synchronized List<ServerAddress> candidates(boolean prefersVoters) {
         Set<ServerAddress> known = new LinkedHashSet<>();

@@ -77,7 +77,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private volatile CompletableFuture<NodeConnection> search; // for the next one, or null
     private volatile boolean closed;
     private long position; // 0: where the log begins
-    private String since; // where to read until the first entry has been returned; null: at position
+    private Instant since; // where to read until the first entry has been returned; null: at position
+    private boolean isStale;
+    private boolean lacksLeader; // a node has failed for that reason since the last answer
     private volatile String clusterId = ""; // of the log that was read; empty while no node named one
 
     private long lastTerm; // of the entry before position; 0: not known
@@ -107,7 +109,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
 
     LogTail(LeaderFinder finder, MemberRefresh refresh, long timeoutNs, Instant from) {
         this(finder, refresh, timeoutNs, 0);
-        since = Requests.since(from);
+        since = from;
         seeksFirst = false;
     }
 
@@ -117,23 +119,51 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         hasCheckpoint = after.index() > 0;
         lastTerm = hasCheckpoint ? after.term() : 0;
         lastTimestampMs = after.timestampMs();
+        since = after.since().orElse(null);
+        seeksFirst &= since == null;
+    }
+
+    /**
+     * Lets the tail read from a node that has no leader, such as the last node of an outage. At that node's end of the
+     * log, the tail then waits without an exception. Call this method before you request an entry.
+     *
+     * @return this tail.
+     */
+    public LogTail allowStale() {
+        isStale = true;
+        return this;
     }
 
     /**
      * Returns the position of the last entry returned. Store it to resume with
-     * {@link QuorumLogClient#tailAfter(Position)}. A tail opened at a time reports the start of the log until it has
-     * returned an entry.
+     * {@link QuorumLogClient#tailAfter(Position)}. A tail opened at a time reports that time until it has returned an
+     * entry.
      */
     public Position checkpoint() {
+        if (since != null) {
+            return new Position(clusterId, 0, 0, Requests.timestampMs(since));
+        }
         return new Position(clusterId, Math.max(0, position - 1), lastTerm, lastTerm == 0 ? 0 : lastTimestampMs);
     }
 
     /**
      * Returns the next index to read, which follows the last entry returned. A tail opened at 0 reports 1 until it has
      * learned the log's first index.
+     *
+     * @throws IllegalStateException if the tail starts at a time and has not returned an entry yet. Use
+     *     {@link #checkpoint} for such a tail.
      */
     public long position() {
-        return Math.max(1, position);
+        return indexAfter(checkpoint());
+    }
+
+    /** No index stands for a time, and a consumer that saved 1 instead would resume with all older entries. */
+    static long indexAfter(Position checkpoint) {
+        if (checkpoint.since().isPresent()) {
+            throw new IllegalStateException("the tail starts at "
+                    + checkpoint.since().get() + " and has no index before its first entry: save checkpoint() instead");
+        }
+        return checkpoint.index() + 1;
     }
 
     /**
@@ -149,8 +179,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      *
      * @param timeout how long to wait. With 0 or less, the call returns only an entry that is already buffered, and
      *     does not contact a node.
-     * @throws UnavailableException if no node could serve the tail for the client's timeout plus one second, the thread
-     *     is interrupted (its interrupt status remains set), or the tail is closed. Unless the tail is closed, the next
+     * @throws UnavailableException if no node with a leader served the tail for the client's timeout plus one second,
+     *     the thread is interrupted (its interrupt status remains set), or the tail is closed. Unless the tail is closed, the next
      *     call resumes at the same position.
      * @throws HistoryChangedException if the cluster was restored from a backup or replaced, and its log does not
      *     continue what this tail has read; or if it was re-created from a survivor.
@@ -265,6 +295,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             takeAnswer(deadlineNs);
             waitedNs = 0;
             silentNs = 0;
+            lacksLeader = false;
             attemptNs = LeaderFinder.FIRST_ATTEMPT_NS;
         } catch (ServerErrorException e) {
             dropConnection();
@@ -298,6 +329,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             return;
         }
         if (connection != null) {
+            lacksLeader |= Replies.namesNoLeader(connection.status());
             finder.suspect(connection.address(), e);
             dropConnection();
         }
@@ -305,7 +337,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         waitedNs = 0;
         if (silentNs > timeoutNs + SLICE_NS) {
             silentNs = 0;
-            throw new UnavailableException("no node is responding" + finder.because());
+            String problem = lacksLeader ? "no leader found" : "no node is responding";
+            lacksLeader = false;
+            throw new UnavailableException(problem + finder.because());
         }
     }
 
@@ -314,8 +348,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         asked = true;
         readAnswered = false;
         anyFound = false;
-        String from = since != null ? since : Long.toString(rereadsLast() ? position - 1 : position);
-        byte[] read = Requests.read(from, BATCH, Requests.SLICE_MS);
+        String from = since != null ? Requests.since(since) : Long.toString(rereadsLast() ? position - 1 : position);
+        byte[] read = Requests.read(from, BATCH, Requests.SLICE_MS, isStale);
         connection.send(Requests.joined(read, verifying ? Requests.LAST : Requests.LEADER), answerByNs);
     }
 
@@ -330,6 +364,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         while (!readAnswered) {
             Reply reply = connection.nextReply();
             readAnswered = reply != null;
+            checkConfirmed(reply, deadlineNs);
             take(Replies.entries(readAnswered ? reply : new Reply.Array(connection.takeElements())));
             if (!fetched.isEmpty()) {
                 return;
@@ -357,6 +392,21 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             position = 1; // The log is empty. Asked for this index, a node says where it begins.
         } else {
             seeksFirst = false;
+        }
+    }
+
+    /** A node that can't confirm its end of the log is left like one that has failed. */
+    private void checkConfirmed(Reply reply, long deadlineNs) throws IOException {
+        if (Replies.isNotLeader(reply)) {
+            finder.leaderIs(Replies.leaderAddress((Reply.Failure) reply));
+            throw new IOException("lags behind the leader");
+        }
+        if (Replies.isNoLeader(reply)) {
+            lacksLeader = true;
+            finder.suspect(connection.address(), "reports no leader");
+            dropConnection();
+            LeaderFinder.pause(PAUSE_NS, deadlineNs);
+            throw new IOException("reports no leader");
         }
     }
 

@@ -54,7 +54,6 @@ final class MemberRefresh {
                 Thread.sleep(pauseMs);
                 if (finder.knowsMembers() || !finder.hasConnected() && connectsAtNs - System.nanoTime() <= 0) {
                     connection = ask(connection);
-                    finder.informedIs(connection == null ? null : connection.address());
                     pauseMs = connection != null ? PERIOD_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
                 }
             }

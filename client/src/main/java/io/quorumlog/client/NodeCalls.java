@@ -27,13 +27,17 @@ final class NodeCalls implements AutoCloseable {
     /** Election timeouts for which a leader may work on a transfer or a membership change. That is not idle time. */
     private static final int SILENT_TIMEOUTS = 6;
 
-    /** Limits the extra requests of a program that polls. */
-    private static final long CUT_OFF_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private enum Kind {
+        /** A READ of the log. */
+        READ,
+        /** Another request that changes nothing. */
+        REPEATABLE,
+        ONCE
+    }
 
     private final LeaderFinder finder;
     private final CallTime callTime;
     private final ConnectionPool pool;
-    private volatile long cutOffCheckedNs = System.nanoTime();
 
     NodeCalls(LeaderFinder finder, CallTime callTime) {
         this(finder, callTime, new ConnectionPool(8, Duration.ofSeconds(30)));
@@ -96,6 +100,31 @@ final class NodeCalls implements AutoCloseable {
             }
         } while (finder.next(rounds));
         throw new UnavailableException("no leader answered" + finder.because());
+    }
+
+    /** Runs all commands on the leader, each at most once. */
+    List<Reply> allOnce(List<byte[]> frames) {
+        List<Reply> replies = new ArrayList<>();
+        while (replies.size() < frames.size()) {
+            try {
+                leaderOnce(frames.subList(replies.size(), frames.size()), 0)
+                        .forEach(reply -> replies.add(certain(reply)));
+            } catch (UnavailableException | AccessException e) {
+                if (replies.isEmpty() || e instanceof HistoryChangedException) {
+                    throw e;
+                }
+                throw new UncertainException("only the first " + replies.size() + " of " + frames.size()
+                        + " commands ran: " + e.getMessage());
+            }
+        }
+        return replies;
+    }
+
+    private static Reply certain(Reply reply) {
+        if (reply instanceof Reply.Failure failure && Replies.isUncertain(failure)) {
+            throw new UncertainException(failure.text() + "; the command may or may not take effect");
+        }
+        return reply;
     }
 
     /** A leader that has just answered. On an idle connection to a dead one, the outcome would be needlessly unknown. */
@@ -171,12 +200,17 @@ final class NodeCalls implements AutoCloseable {
 
     /** A command that any node carries out, or for which any node names the one that does. */
     Reply any(byte[] frame) {
-        return any(frame, 1, 0, false);
+        return any(frame, 0);
     }
 
     /** The same for a command that may block for this long. */
     Reply any(final byte[] frame, final long blockNs) {
-        return any(frame, 1, blockNs, false);
+        return any(frame, 1, blockNs, Kind.REPEATABLE);
+    }
+
+    /** The same for a command that is sent again only if a node has refused it. */
+    Reply anyOnce(final byte[] frame, final long blockNs) {
+        return any(frame, 1, blockNs, Kind.ONCE);
     }
 
     /**
@@ -184,23 +218,24 @@ final class NodeCalls implements AutoCloseable {
      * are here.
      */
     Reply read(byte[] frame, long blockMs) {
-        return any(frame, 1, TimeUnit.MILLISECONDS.toNanos(blockMs), true);
+        return any(frame, 1, TimeUnit.MILLISECONDS.toNanos(blockMs), Kind.READ);
     }
 
-    /** See {@link QuorumLogClient#commands}. */
+    /** Commands that change nothing; see {@link QuorumLogClient#commands}. */
     List<Reply> anyPipelined(List<byte[]> frames) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         frames.forEach(all::writeBytes);
-        Reply reply = any(all.toByteArray(), frames.size(), 0, false);
+        Reply reply = any(all.toByteArray(), frames.size(), 0, Kind.REPEATABLE);
         return frames.size() > 1 && reply instanceof Reply.Array array
                 ? array.values()
                 : Collections.nCopies(frames.size(), reply);
     }
 
-    private Reply any(byte[] frame, int count, long blockNs, boolean isRead) {
+    private Reply any(byte[] frame, int count, long blockNs, Kind kind) {
         finder.survivor().check();
         CallTime time = callTime.begin(blockNs);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
+        boolean isRead = kind == Kind.READ;
         boolean lacksLeader = false;
         do {
             NodeRound nodes = new NodeRound(finder, isRead);
@@ -208,30 +243,35 @@ final class NodeCalls implements AutoCloseable {
                 if (!rounds.timeIsLeft()) {
                     break;
                 }
-                NodeConnection connection = connectionTo(address, rounds);
+                NodeConnection connection = connectionTo(address, kind, rounds);
                 if (connection == null || isRead && !beginRead(connection, nodes)) {
                     continue;
                 }
-                Reply reply = exchange(connection, frame, count, rounds.attemptNs() + blockNs, time, rounds);
+                long endNs = time.endNs();
+                Reply reply = kind == Kind.ONCE
+                        ? certain(exchangeOnce(connection, List.of(frame), time).get(0))
+                        : exchange(connection, frame, count, rounds.attemptNs() + blockNs, time, rounds);
                 if (reply == null && isRead) {
                     reply = part(connection);
                 }
                 if (reply == null) {
+                    lacksLeader |= Replies.namesNoLeader(connection.status());
                     continue;
                 }
                 rounds.answered();
-                if (isRead
-                        && reply instanceof Reply.Array entries
-                        && entries.values().isEmpty()) {
-                    leaveIfCutOff(address, time, rounds);
-                }
                 if (!mustBeRepeated(reply)) {
+                    if (isRead) {
+                        finder.readerIs(address);
+                    }
                     return reply;
                 }
+                time.setBack(endNs); // A refusal is no progress, or an idle timeout would never end an outage's call.
                 lacksLeader = true;
                 if (Replies.isNotLeader(reply)) {
                     break; // to the one it names, which is the first candidate now
                 }
+                finder.answered(address, "reports no leader");
+                pool.drop(address); // Through a load balancer, a new connection may reach another node.
             }
         } while (finder.next(rounds));
         throw new UnavailableException((lacksLeader ? "no leader found" : "no node answered") + finder.because());
@@ -252,30 +292,15 @@ final class NodeCalls implements AutoCloseable {
         return true;
     }
 
-    /** A node that is cut off from the leader answers reads, but never has a new entry. So an empty reply is checked. */
-    private void leaveIfCutOff(ServerAddress address, CallTime time, LeaderFinder.Rounds rounds) {
-        long nowNs = System.nanoTime();
-        NodeConnection connection = nowNs - cutOffCheckedNs < CUT_OFF_CHECK_NS ? null : pooled(address);
-        if (connection == null) {
-            return;
-        }
-        cutOffCheckedNs = nowNs;
-        Reply status = exchange(connection, Requests.STATUS, 1, rounds.attemptNs(), time, rounds);
-        boolean isCutOff =
-                status instanceof Reply.Bulk && "".equals(Replies.status(status).get("leader_address"));
-        if (isCutOff && finder.moveReadsFrom(address)) {
-            pool.drop(address); // Through a load balancer, a new connection may reach another node.
-        }
-    }
-
     private static Reply part(NodeConnection connection) {
         List<Reply> elements = connection.takeElements();
         return elements.isEmpty() ? null : new Reply.Array(elements);
     }
 
-    private NodeConnection connectionTo(ServerAddress address, LeaderFinder.Rounds rounds) {
+    private NodeConnection connectionTo(ServerAddress address, Kind kind, LeaderFinder.Rounds rounds) {
         NodeConnection pooled = pooled(address);
-        if (pooled != null) {
+        // On an idle connection to a dead node, the outcome of a change would be needlessly unknown.
+        if (pooled != null && (kind != Kind.ONCE || isLive(pooled, rounds))) {
             return pooled;
         }
         try {

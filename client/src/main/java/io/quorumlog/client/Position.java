@@ -1,6 +1,8 @@
 package io.quorumlog.client;
 
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,15 +12,16 @@ import java.util.regex.Pattern;
  * {@link #parse} and {@link QuorumLogClient#tailAfter(Position)}.
  *
  * @param clusterId the cluster ID; empty if it is unknown.
- * @param index the entry's index; 0 for the start of the log.
+ * @param index the entry's index; 0 before the first entry.
  * @param term the entry's term; 0 if it is unknown, in which case only the cluster ID and the length of the log are
  *     verified.
- * @param timestampMs the entry's timestamp.
+ * @param timestampMs the entry's timestamp. With index 0, it is the time at which the consumer starts, or 0 for the
+ *     start of the log.
  */
 public record Position(String clusterId, long index, long term, long timestampMs) {
     private static final String NO_CLUSTER = "-";
     private static final Pattern TEXT =
-            Pattern.compile("([0-9a-f]+|-) (0|[1-9][0-9]{0,17})(?:\\s+([0-9]{1,18}) (-?[0-9]{1,18}))?\\s*");
+            Pattern.compile("([0-9a-f]+|-) (0|[1-9][0-9]{0,17})(?:\\s+([0-9]{1,18}) (-?[0-9]{1,19}))?\\s*");
 
     /** @throws IllegalArgumentException if the index or the term is negative. */
     public Position {
@@ -46,6 +49,11 @@ public record Position(String clusterId, long index, long term, long timestampMs
                 hasTerm ? Long.parseLong(fields.group(4)) : 0);
     }
 
+    /** Returns the time at which the consumer starts, if it starts at one and has not processed an entry yet. */
+    public Optional<Instant> since() {
+        return index == 0 && timestampMs > 0 ? Optional.of(Instant.ofEpochMilli(timestampMs)) : Optional.empty();
+    }
+
     boolean identifies(Entry entry) {
         return entry.index() == index && entry.term() == term && entry.timestampMs() == timestampMs;
     }
@@ -54,6 +62,6 @@ public record Position(String clusterId, long index, long term, long timestampMs
     @Override
     public String toString() {
         return (clusterId.isEmpty() ? NO_CLUSTER : clusterId) + " " + index
-                + (term == 0 ? "" : " " + term + " " + timestampMs);
+                + (term == 0 && since().isEmpty() ? "" : " " + term + " " + timestampMs);
     }
 }

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -283,16 +284,16 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Reads committed entries with an index of at least {@code from}, oldest first. The list is empty if the node that
-     * replies has no such entries yet. That node may be a lagging follower; use {@link #last} to find the end of the
-     * log. If it is cut off from the leader, repeated reads move to a node that is not, within seconds.
+     * Reads committed entries with an index of at least {@code from}, oldest first. A leader confirms every read that
+     * reaches the end of the log, so an empty list means that no such entry was committed before the call.
      *
      * @param from 0 or greater; 0 means the oldest remaining entry.
      * @param count 1 or greater.
      * @return at most {@code count} entries. Fewer are returned if their total size would exceed 4 MiB, if that much of
      *     streams lies between them, or if the network is too slow. Only an empty list means that there are no more.
      * @throws TrimmedException if the entry at {@code from} has been trimmed.
-     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     * @throws UnavailableException if no node replied within the timeout, no leader confirmed the end of the log, or the
+     *     client is closed. {@link #readStale(long, int)} needs no leader.
      * @throws ServerErrorException if a node rejects the request, for example because {@code from} or {@code count} is
      *     too small.
      */
@@ -307,17 +308,17 @@ public final class QuorumLogClient implements AutoCloseable {
      *     {@code BLOCK 0}, which waits indefinitely.
      */
     public List<Entry> read(long from, int count, long blockMs) {
-        List<Entry> entries = readWaiting(Long.toString(from), count, blockMs);
+        List<Entry> entries = readWaiting(Long.toString(from), count, blockMs, false);
         checkPlace(from, entries);
         return entries;
     }
 
-    private List<Entry> readWaiting(String from, int count, long blockMs) {
+    private List<Entry> readWaiting(String from, int count, long blockMs, boolean isStale) {
         long endNs = Deadlines.after(Duration.ofMillis(blockMs));
         while (true) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
             long sliceMs = Math.max(0, Math.min(Requests.SLICE_MS, leftMs));
-            List<Entry> entries = Replies.entries(calls().read(Requests.read(from, count, sliceMs), sliceMs));
+            List<Entry> entries = Replies.entries(calls().read(Requests.read(from, count, sliceMs, isStale), sliceMs));
             if (!entries.isEmpty() || leftMs <= sliceMs) {
                 return entries;
             }
@@ -326,7 +327,7 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /** Like {@link #read(long, int)}, but waits up to {@code wait} for the first entry, in addition to the timeout. */
     public List<Entry> read(long from, int count, Duration wait) {
-        return read(from, count, TimeUnit.NANOSECONDS.toMillis(Deadlines.ns(wait)));
+        return read(from, count, millis(wait));
     }
 
     /**
@@ -339,12 +340,40 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /** Like {@link #read(Instant, int)}, but waits up to {@code wait} for the first entry, in addition to the timeout. */
     public List<Entry> read(Instant from, int count, Duration wait) {
-        return readWaiting(Requests.since(from), count, TimeUnit.NANOSECONDS.toMillis(Deadlines.ns(wait)));
+        return readWaiting(Requests.since(from), count, millis(wait), false);
     }
 
     /**
-     * Like {@link #read(long, int)}, but linearizable: whichever node replies, it has every entry that was committed
-     * before the call.
+     * Like {@link #read(long, int)}, but needs no leader, so it can read the last node of an outage. That node may lack
+     * any number of the newest entries.
+     */
+    public List<Entry> readStale(long from, int count) {
+        return readStale(from, count, Duration.ZERO);
+    }
+
+    /** Combines {@link #read(long, int, Duration)} and {@link #readStale(long, int)}. */
+    public List<Entry> readStale(long from, int count, Duration wait) {
+        List<Entry> entries = readWaiting(Long.toString(from), count, millis(wait), true);
+        checkPlace(from, entries);
+        return entries;
+    }
+
+    /** Combines {@link #read(Instant, int)} and {@link #readStale(long, int)}. */
+    public List<Entry> readStale(Instant from, int count) {
+        return readStale(from, count, Duration.ZERO);
+    }
+
+    /** Combines {@link #read(Instant, int, Duration)} and {@link #readStale(long, int)}. */
+    public List<Entry> readStale(Instant from, int count, Duration wait) {
+        return readWaiting(Requests.since(from), count, millis(wait), true);
+    }
+
+    private static long millis(Duration wait) {
+        return TimeUnit.NANOSECONDS.toMillis(Deadlines.ns(wait));
+    }
+
+    /**
+     * Like {@link #read(long, int)}, but a leader confirms the read even if it does not reach the end of the log.
      *
      * @throws UnavailableException if no node could reach a leader within the timeout, or the client is closed.
      */
@@ -499,16 +528,18 @@ public final class QuorumLogClient implements AutoCloseable {
      * change the state of a connection are not sent, and return an error reply.
      *
      * <p>The command goes to the leader if it is known, and otherwise to any node. The client follows NOTLEADER
-     * redirects and retries after NOLEADER. The command may be sent more than once if a connection breaks or if the
-     * reply takes longer than about a second. XADD is the exception: it is sent as by {@link #commandsOnce}. The time
-     * of a BLOCK option is added to that second and to the timeout, and BLOCK 0 waits indefinitely.
+     * redirects and retries after NOLEADER. A command that changes nothing is also repeated if a connection breaks, or
+     * if the reply takes longer than about a second. Any other command runs at most once. The time of a BLOCK option is
+     * added to that second and to the timeout, and BLOCK 0 waits indefinitely.
      *
      * @param arguments the command name, followed by its arguments.
      * @return the node's reply; an error reply is returned, not thrown.
      * @throws IllegalArgumentException if the command is APPEND, APPENDIF or TAIL.
      * @throws AccessException if the nodes deny this client all access.
-     * @throws UnavailableException if no node replied within the timeout, or the client is closed. Unlike with other
-     *     methods, a node may have executed the command.
+     * @throws UncertainException if a change may or may not take effect. XADD returns the error UNCERTAIN instead, as it
+     *     does in {@link #commandsOnce}.
+     * @throws UnavailableException if no node served the command within the timeout, or the client is closed. The command
+     *     had no effect.
      */
     public Reply command(byte[]... arguments) {
         Reply refusal = refusal(arguments);
@@ -516,9 +547,13 @@ public final class QuorumLogClient implements AutoCloseable {
             return refusal;
         }
         byte[] frame = Requests.of(arguments);
+        long blockNs = BlockTime.ns(arguments);
+        if (ReadOnlyCommands.includes(arguments)) {
+            return calls().any(frame, blockNs);
+        }
         return name(arguments).equals("XADD")
                 ? calls().leaderOnce(List.of(frame), 0).get(0)
-                : calls().any(frame, BlockTime.ns(arguments));
+                : calls().anyOnce(frame, blockNs);
     }
 
     /**
@@ -542,20 +577,25 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Pipelines commands that are safe to repeat, such as reads. Like {@link #command(byte[][])}, it uses any node, and may
-     * send all of them more than once.
+     * Pipelines commands. If none of them changes anything, it uses any node, and may send all of them more than once.
+     * Otherwise the leader runs each at most once.
      *
      * @param commands 1 to {@link #MAX_BATCH_ENTRIES} short commands that do not block.
      * @return a reply for each command.
      * @throws IllegalArgumentException if one of them is XADD or blocks, or as for {@link #commandsOnce}.
-     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     * @throws UncertainException if some of the changes may have taken effect. {@link #commandsOnce} tells which.
+     * @throws UnavailableException if no node served them within the timeout, or the client is closed. No command had an
+     *     effect.
      */
     public List<Reply> commands(List<byte[][]> commands) {
         checkPipeline(commands);
         if (commands.stream().anyMatch(words -> name(words).equals("XADD") || BlockTime.ns(words) > 0)) {
             throw new IllegalArgumentException("use commandsOnce for XADD and for commands that block");
         }
-        return calls().anyPipelined(commands.stream().map(Requests::of).toList());
+        List<byte[]> frames = commands.stream().map(Requests::of).toList();
+        return commands.stream().allMatch(ReadOnlyCommands::includes)
+                ? calls().anyPipelined(frames)
+                : calls().allOnce(frames);
     }
 
     private static void checkPipeline(List<byte[][]> commands) {
@@ -593,6 +633,10 @@ public final class QuorumLogClient implements AutoCloseable {
     /** Null if the command may be sent as it is. */
     private static Reply.Failure refusal(byte[][] arguments) {
         String word = name(arguments);
+        if (word.equals("SELECT") && arguments.length == 2 && !Arrays.equals(arguments[1], new byte[] {'0'})) {
+            // A node would refuse the later commands of whichever calls share that connection.
+            return new Reply.Failure("ERR index must be 0, the only database: nothing was sent");
+        }
         return switch (word) {
             case "APPEND", "APPENDIF" -> throw new IllegalArgumentException(word + ": use append or appendIf");
             case "TAIL" -> throw new IllegalArgumentException("TAIL: use tail");

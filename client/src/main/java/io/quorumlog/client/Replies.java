@@ -28,6 +28,11 @@ final class Replies {
         return reply instanceof Reply.Failure failure && failure.code().equals("NOLEADER");
     }
 
+    /** Such a node holds a read for some election timeouts, which may be longer than the client waits for its NOLEADER. */
+    static boolean namesNoLeader(Map<String, String> status) {
+        return "".equals(status.get("leader_address"));
+    }
+
     /** Whether the node lost its leadership before it knew the request's outcome. */
     static boolean isUncertain(Reply reply) {
         return hasCode(reply, "UNCERTAIN");

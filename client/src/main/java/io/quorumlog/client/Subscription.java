@@ -16,22 +16,27 @@ public final class Subscription implements AutoCloseable {
     private final TailListener listener;
     private final CompletableFuture<Void> ended = new GuardedFuture<>(this);
     private final Thread thread;
-    private volatile long position;
+    private volatile long position; // 0: it starts at a time, and no entry has come yet
     private volatile Position checkpoint;
     private volatile boolean closed;
 
     Subscription(LogTail tail, TailListener listener) {
         this.tail = tail;
         this.listener = listener;
-        this.position = tail.position();
         this.checkpoint = tail.checkpoint();
+        this.position = checkpoint.since().isPresent() ? 0 : tail.position();
         this.thread = new LibraryThread("quorumlog-tail", this, this::run);
         this.thread.start();
     }
 
-    /** Returns the index to resume from, which follows the last entry that the listener has processed. */
+    /**
+     * Returns the index to resume from, which follows the last entry that the listener has processed.
+     *
+     * @throws IllegalStateException if the subscription starts at a time and has not received an entry yet. Use
+     *     {@link #checkpoint} for such a subscription.
+     */
     public long position() {
-        return position;
+        return position > 0 ? position : LogTail.indexAfter(checkpoint);
     }
 
     /**
@@ -76,6 +81,7 @@ public final class Subscription implements AutoCloseable {
                 Entry entry = next();
                 if (entry != null) {
                     delivering = entry;
+                    position = position > 0 ? position : entry.index();
                     listener.onEntry(entry);
                     delivering = null;
                     checkpoint = tail.checkpoint();
@@ -85,7 +91,7 @@ public final class Subscription implements AutoCloseable {
             ended.complete(null);
         } catch (Throwable e) { // A listener in another JVM language can throw checked exceptions.
             String message = delivering == null
-                    ? "tail stopped before entry " + tail.position()
+                    ? "tail stopped before " + (position > 0 ? "entry " + tail.position() : "its first entry")
                     : "tail stopped, because its listener failed on entry " + delivering.index();
             fail(message, e);
         } finally {

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
  * {@link QuorumLogClient#outcome(UncertainException)} to find out.
  *
  * <p>Without a writer, a broken connection or a change of leader also causes this exception. To avoid a duplicate in
- * that case, read the log before you retry, or use {@link QuorumLogClient#appendIf}. A transfer, a trim or a
- * membership change that throws this exception may or may not take effect.
+ * that case, read the log before you retry, or use {@link QuorumLogClient#appendIf}. A transfer, a trim, a
+ * membership change or another command that throws this exception may or may not take effect.
  */
 public final class UncertainException extends QuorumLogException {
     private static final long serialVersionUID = 1L;

@@ -2,6 +2,9 @@ package io.quorumlog.client;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.fake.FakeNode;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reads leave a node that is cut off from the leader, but only for a node that is not. */
+/** Reads leave a node that is cut off from the leader. If no node has a leader, only stale reads reach the end of the log. */
 @NullMarked
 @Tag("slow")
 final class CutOffReadTest extends WriterFixture {
@@ -49,7 +52,7 @@ final class CutOffReadTest extends WriterFixture {
         lone.knowsNoLeader();
         a.log().add("x");
 
-        await().atMost(PATIENCE).until(() -> !client.read(1, 1, waitMs).isEmpty());
+        assertEquals(1, client.read(1, 1, waitMs).size());
         lone.clearReceived();
         assertEquals(List.of(), client.read(2, 1, Duration.ofMillis(1200)));
         assertEquals(1, client.read(1, 1).size());
@@ -70,16 +73,69 @@ final class CutOffReadTest extends WriterFixture {
         assertEquals(List.of(), a.received());
     }
 
+    private QuorumLogClient clientInOutage() {
+        lone.knowsNoLeader().log().add("x");
+        a.close();
+        // Refusals are bytes too, and must not keep an idle timeout from ending.
+        return build(builder().servers(lone.address()).idleTimeout(Duration.ofSeconds(1)));
+    }
+
     @Test
-    void lastNodeOfAnOutageKeepsServingReads() {
+    void readInAnOutageReturnsOnlyFullPages() {
+        final QuorumLogClient client = clientInOutage();
+
+        assertThrows(UnavailableException.class, () -> client.read(1, 2));
+        assertEquals(1, client.read(1, 1).size());
+    }
+
+    @Test
+    void tailReportsAnOutageAndOutlastsIt() {
+        try (LogTail tail = clientInOutage().tail(1)) {
+            final String message = assertThrows(UnavailableException.class, () -> tail.next(PATIENCE))
+                    .getMessage();
+            assertTrue(message.contains(lone.address() + " reports no leader"), message);
+
+            lone.leads();
+
+            assertEquals(1, tail.next(PATIENCE).index());
+        }
+    }
+
+    @Test
+    void tailSurvivesAnElection() {
+        a.close();
+        lone.log().add("x");
+        try (LogTail tail = clientOfLoneNode().tail(1)) {
+            assertEquals(1, tail.next(PATIENCE).index());
+            lone.knowsNoLeader().clearReceived();
+            await().atMost(PATIENCE).until(() -> {
+                assertNull(tail.next(SHORT));
+                return lone.received().stream()
+                                .filter(request -> request.startsWith("READ"))
+                                .count()
+                        > 2;
+            });
+
+            lone.leads().log().add("y");
+
+            assertEquals(2, tail.next(PATIENCE).index());
+            assertNull(tail.next(SHORT));
+        }
+    }
+
+    @Test
+    void lastNodeOfAnOutageServesStaleReads() {
         lone.knowsNoLeader().log().add("x");
         a.fallSilent();
         final QuorumLogClient client = clientOfLoneNode();
 
-        assertEquals(List.of(), client.read(2, 1, Duration.ofMillis(600)));
+        assertEquals(List.of(), client.readStale(2, 1, Duration.ofMillis(600)));
 
         final ServerAddress next = client.finder().candidates(true).get(0);
         assertEquals(lone.address(), next.toString(), "no read waits for the silent node");
-        assertEquals(1, client.read(1, 1).size());
+        assertEquals(1, client.readStale(1, 2).size());
+        try (LogTail tail = client.tail(1).allowStale()) {
+            assertEquals(1, tail.next(PATIENCE).index());
+        }
     }
 }

@@ -2,14 +2,20 @@ package io.quorumlog.client;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.internal.Requests;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads that start at a time or at the end, or are fresh. */
 class ReadStartTest extends WriterFixture {
@@ -39,6 +45,51 @@ class ReadStartTest extends WriterFixture {
 
         try (LogTail tail = client().tail(Instant.ofEpochMilli(2000))) {
             assertEquals(7, tail.next(PATIENCE).index());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1001, 4_000_000_000_000L, Long.MAX_VALUE})
+    void checkpointBeforeTheFirstEntryKeepsTheTime(final long fromMs) {
+        a.log().add("too old");
+        final QuorumLogClient client = client();
+        final Instant from = Instant.ofEpochMilli(fromMs);
+        final Position saved;
+        try (LogTail tail = client.tail(from)) {
+            saved = Position.parse(tail.checkpoint().toString());
+            assertThrows(IllegalStateException.class, tail::position);
+        }
+        once("READ", (words, session) -> session.reset());
+
+        try (LogTail tail = client.tailAfter(saved)) {
+            await().atMost(PATIENCE).until(() -> {
+                assertNull(tail.next(SHORT));
+                return reads().size() > 1;
+            });
+            assertEquals(saved, tail.checkpoint());
+        }
+        assertEquals(Set.of(Requests.since(from)), Set.copyOf(reads()));
+    }
+
+    /** Where the reads at both nodes have started. */
+    private List<String> reads() {
+        return Stream.concat(a.received().stream(), b.received().stream())
+                .filter(request -> request.startsWith("READ "))
+                .map(request -> request.split(" ", -1)[1])
+                .toList();
+    }
+
+    @Test
+    void subscriptionFromATimeHasAnIndexOnlyOnceItHasAnEntry() {
+        final Instant from = Instant.ofEpochMilli(1000);
+        try (Subscription subscription = client().tail(from, entry -> {})) {
+            assertThrows(IllegalStateException.class, subscription::position);
+            assertEquals("- 0 0 1000", subscription.checkpoint().toString());
+
+            a.log().add("x");
+
+            await().atMost(PATIENCE).until(() -> subscription.checkpoint().index() == 1);
+            await().atMost(PATIENCE).until(() -> subscription.position() == 2);
         }
     }
 

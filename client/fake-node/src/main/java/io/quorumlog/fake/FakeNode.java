@@ -461,8 +461,12 @@ public final class FakeNode implements AutoCloseable {
             int from = !start.startsWith("@")
                     ? Integer.parseInt(start)
                     : Long.parseLong(start.substring(1)) <= 1000 ? 0 : Integer.MAX_VALUE;
-            int count = Math.min(mostEntries, words.size() > 3 ? Integer.parseInt(words.get(3)) : 100);
-            long blockMs = words.size() > 5 ? Long.parseLong(words.get(5)) : 0;
+            int count = Math.min(mostEntries, (int) option(words, "COUNT", 100));
+            boolean reachesEnd = log.size() - Math.max(first.get(), from) + 1 < count;
+            if (leaderAddress.isEmpty() && (words.contains("FRESH") || reachesEnd && !words.contains("STALE"))) {
+                return notLeader();
+            }
+            long blockMs = option(words, "BLOCK", 0);
             long end = System.nanoTime() + blockMs * 1_000_000;
             while (log.size() < Math.max(first.get(), from) && System.nanoTime() < end && !closed) {
                 Thread.sleep(2);
@@ -484,6 +488,10 @@ public final class FakeNode implements AutoCloseable {
                 return "*" + found + "\r\n" + reply;
             }
         }
+    }
+
+    private static long option(List<String> words, String name, long otherwise) {
+        return words.contains(name) ? Long.parseLong(words.get(words.indexOf(name) + 1)) : otherwise;
     }
 
     public static String bulk(String text) {

@@ -40,18 +40,23 @@ public final class Requests {
     }
 
     public static byte[] read(long from, int count, long blockMs) {
-        return read(Long.toString(from), count, blockMs);
+        return read(Long.toString(from), count, blockMs, false);
     }
 
-    /** The start of a READ at a time. It is rounded down to milliseconds, as the entries' timestamps are. */
+    /** The start of a READ at a time. */
     public static String since(Instant time) {
-        return "@" + (time.isBefore(Instant.EPOCH) ? 0 : (time.isAfter(LATEST) ? LATEST : time).toEpochMilli());
+        return "@" + timestampMs(time);
+    }
+
+    /** The time is rounded down to milliseconds, as the entries' timestamps are. */
+    public static long timestampMs(Instant time) {
+        return time.isBefore(Instant.EPOCH) ? 0 : (time.isAfter(LATEST) ? LATEST : time).toEpochMilli();
     }
 
     /** @param from an index, or the result of {@link #since}. */
-    public static byte[] read(String from, int count, long blockMs) {
-        String plain = "READ " + from + " COUNT " + count;
-        return of((blockMs > 0 ? plain + " BLOCK " + blockMs : plain).split(" "));
+    public static byte[] read(String from, int count, long blockMs, boolean isStale) {
+        String options = (blockMs > 0 ? " BLOCK " + blockMs : "") + (isStale ? " STALE" : "");
+        return of(("READ " + from + " COUNT " + count + options).split(" "));
     }
 
     public static byte[] of(String... words) {
