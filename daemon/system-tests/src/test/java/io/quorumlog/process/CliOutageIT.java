@@ -48,10 +48,21 @@ final class CliOutageIT {
             cluster.kill(cluster.follower(leader));
             cluster.kill(leader);
             ProcessCluster.pass(OUTAGE);
+            checkOnlyStaleReadsSucceed();
             cluster.start(leader);
             addMessage("2-0", "after");
 
             tails.forEach(tail -> assertTrue(tail.awaitLine(2).endsWith("after"), tail::toString));
+        }
+    }
+
+    private void checkOnlyStaleReadsSucceed() {
+        try (ClientProcess read = cli("read", "0", "all")) {
+            final String errors = read.awaitFailure();
+            assertTrue(errors.contains("add stale"), errors);
+        }
+        try (ClientProcess read = cli("read", "0", "all", "stale")) {
+            assertTrue(read.awaitLine(1).endsWith("before"), read::toString);
         }
     }
 

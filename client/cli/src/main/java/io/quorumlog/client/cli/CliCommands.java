@@ -179,7 +179,7 @@ public final class CliCommands {
         throw new CommandFailure(Words.command(words) + " without multi");
     }
 
-    /** Import and export differ only in their direction. */
+    /** Import and export differ only in their direction. Scripts may pass --tracked, which has no effect. */
     private static CliCommand copyCommand(String name) {
         return command(name)
                 .options("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing", "--tracked")

@@ -187,7 +187,9 @@ final class Filter {
             // A named writer stops here, because a later line would make the next run skip this one.
             // After a change of history, later lines would only repeat the error.
             boolean isFinal = e instanceof HistoryChangedException || e.getCause() instanceof HistoryChangedException;
-            ended = session.isNamedWriter() || isFinal;
+            // After a refused select, later lines would change a database for which they were not meant.
+            boolean isSelect = step.words != null && Words.command(step.words).equals("select");
+            ended = session.isNamedWriter() || isFinal || isSelect;
             String reason = ended && !isFinal && e instanceof UncertainException
                     ? e.getMessage() + "; run the same command again to resume"
                     : step.words == null ? CommandFailure.inWords(e) : CommandFailure.inWords(e, step.words);

@@ -62,9 +62,9 @@ final class EntryPages {
         });
     }
 
-    /** The last index that a node knows to be taken by a client's entry. */
+    /** The index of the last client entry. A node's own count could hide entries from a search. */
     long lastIndex() {
-        return Long.parseLong(client.get().status().getOrDefault("last_client_index", "0"));
+        return client.get().lastFresh();
     }
 
     /**

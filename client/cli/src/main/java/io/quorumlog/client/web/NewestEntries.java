@@ -54,7 +54,13 @@ final class NewestEntries implements Runnable {
         try {
             while (cluster.awaitPage()) {
                 long beganMs = cluster.nowMs();
-                look(beganMs);
+                try {
+                    look(beganMs);
+                } catch (QuorumLogException e) {
+                    // The members' own states say why no node serves it. Waiting for a leader is no work, and earns no
+                    // long pause.
+                    beganMs = cluster.nowMs();
+                }
                 long endedMs = cluster.nowMs();
                 cluster.awaitTime(Math.max(beganMs + PAUSE_MS, endedMs + PAUSE_PER_READ * (endedMs - beganMs)));
             }
@@ -79,14 +85,10 @@ final class NewestEntries implements Runnable {
         }
         window = window.trimmedBelow(cluster.firstIndex());
         long known = window.last();
-        try {
-            if (last > known) {
-                window = last - known >= SHOWN
-                        ? pages.before(last + 1, SHOWN)
-                        : window.and(pages.from(known + 1, SHOWN), SHOWN);
-            }
-        } catch (QuorumLogException e) {
-            return; // No node serves it now. The members' own states say why, and the next turn tries again.
+        if (last > known) {
+            window = last - known >= SHOWN
+                    ? pages.before(last + 1, SHOWN)
+                    : window.and(pages.from(known + 1, SHOWN), SHOWN);
         }
         if (event == null || !window.equals(told) || isCounting) {
             publish(nowMs);

@@ -1,13 +1,16 @@
 package io.quorumlog.client.web;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.UnavailableException;
 import io.quorumlog.fake.FakeNode;
 import io.quorumlog.seeds.Any;
 import io.quorumlog.seeds.Seeds;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,7 +48,7 @@ class EntryPagesTest {
         node.script((words, session) -> {
             long last = log.isEmpty() ? 0 : log.lastKey();
             switch (words.get(0)) {
-                case "STATUS" -> session.reply(status(last));
+                case "LAST" -> session.reply(":" + last + "\r\n");
                 case "READ" -> {
                     long from = Long.parseLong(words.get(1));
                     if (from > 0 && from < begin) {
@@ -73,7 +76,7 @@ class EntryPagesTest {
     private void holdsAHundredMillion() {
         node.script((words, session) -> {
             switch (words.get(0)) {
-                case "STATUS" -> session.reply(status(HUGE));
+                case "LAST" -> session.reply(":" + HUGE + "\r\n");
                 case "READ" -> {
                     long from = Math.max(1, Long.parseLong(words.get(1)));
                     int count = (int) Math.min(Integer.parseInt(words.get(3)), HUGE + 1 - from);
@@ -92,8 +95,15 @@ class EntryPagesTest {
         });
     }
 
-    private static String status(long last) {
-        return FakeNode.bulk("node_id:1\r\nrole:leader\r\nlast_client_index:" + last);
+    @Test
+    void lastNodeOfAnOutageDoesNotSayWhereTheLogEnds() {
+        node.knowsNoLeader().log().add("x");
+        try (QuorumLogClient impatient = QuorumLogClient.builder()
+                .servers(node.address())
+                .timeout(Duration.ofMillis(300))
+                .build()) {
+            assertThrows(UnavailableException.class, new EntryPages(() -> impatient)::lastIndex);
+        }
     }
 
     private static String entry(long index, long timestampMs) {

@@ -8,7 +8,9 @@ import static io.quorumlog.client.cli.text.Words.texts;
 import static io.quorumlog.client.cli.text.Words.withoutFormat;
 
 import io.quorumlog.client.Leader;
+import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.client.cli.session.IdempotentChange;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ReplyPrinter;
@@ -17,6 +19,7 @@ import io.quorumlog.codec.text.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** The commands that report on the cluster or control it. */
@@ -81,12 +84,12 @@ public final class ClusterCommands {
         if (words.size() == 2) {
             checkedNumber("level", words.get(1));
         }
-        printer.level(sent(session, words));
+        printer.level(sent(session, words, IdempotentChange::send));
     }
 
     public static void compaction(Session session, List<byte[]> words, ReplyPrinter printer) {
         checkCount(words, words.size() <= 2);
-        printer.reply(sent(session, words));
+        printer.reply(sent(session, words, IdempotentChange::send));
     }
 
     public static void changeMembers(Session session, List<byte[]> words, ReplyPrinter printer) {
@@ -105,7 +108,7 @@ public final class ClusterCommands {
 
     /** Sends a command as it was typed, and prints its reply. */
     public static void sendAsTyped(Session session, List<byte[]> words, ReplyPrinter printer) {
-        Reply reply = sent(session, words);
+        Reply reply = sent(session, words, QuorumLogClient::command);
         boolean isText = switch (command(words)) {
             case "status", "info" -> true;
             default -> false;
@@ -117,8 +120,14 @@ public final class ClusterCommands {
         }
     }
 
-    private static Reply sent(Session session, List<byte[]> words) {
-        Reply reply = session.client().command(words.toArray(new byte[0][]));
+    private static Reply sent(
+            Session session, List<byte[]> words, BiFunction<QuorumLogClient, byte[][], Reply> sender) {
+        Reply reply;
+        try {
+            reply = sender.apply(session.client(), words.toArray(new byte[0][]));
+        } catch (UncertainException e) {
+            throw new CommandFailure(e.getMessage() + ": check before you retry");
+        }
         if (reply instanceof Reply.Failure failure) {
             boolean misspelt = failure.text().startsWith("ERR unknown command")
                     && !session.commands().names().contains(command(words));

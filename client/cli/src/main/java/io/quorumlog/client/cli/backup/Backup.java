@@ -14,7 +14,9 @@ import io.quorumlog.backup.ProgressLine;
 import io.quorumlog.backup.ScannedChain;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
+import io.quorumlog.client.cli.session.IdempotentChange;
 import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -124,7 +126,8 @@ public final class Backup {
     private static @Nullable String hold(@Nullable QuorumLogClient client, String step, long index) {
         try {
             return client != null
-                            && client.command("BACKUP", step, Long.toString(index)) instanceof Reply.Failure failure
+                            && IdempotentChange.send(client, StreamReplies.words("BACKUP", step, index))
+                                    instanceof Reply.Failure failure
                     ? failure.text()
                     : null;
         } catch (QuorumLogException e) {

@@ -2,6 +2,7 @@ package io.quorumlog.client.cli.log;
 
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.session.Freshness;
 import io.quorumlog.client.cli.session.LastEntries;
 import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.stream.StreamTail;
@@ -26,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class GlobalOrder {
     static final String ALL = "all";
 
-    private static final int PAGE = 1000;
     private static final int MESSAGE_VALUES = 6;
 
     private final QuorumLogClient client;
     private final ReplyPrinter printer;
+    private final Freshness freshness;
 
     /** An index, or {@code @ms} until the first entry is known. */
     private String from;
@@ -38,7 +39,8 @@ final class GlobalOrder {
     /** The first index that the log still has, if the last read started before it; otherwise 0. */
     private long trimmedBefore;
 
-    GlobalOrder(QuorumLogClient client, ReplyPrinter printer, Start start) {
+    GlobalOrder(QuorumLogClient client, ReplyPrinter printer, Start start, Freshness freshness) {
+        this.freshness = freshness;
         this.client = client;
         this.printer = printer;
         if (start.time() != null) {
@@ -49,20 +51,34 @@ final class GlobalOrder {
     }
 
     private long firstOfLast(long count) {
-        client.last(); // The leader then answers STATUS.
-        long end = commitIndex(client.status()) + 1;
-        return LastEntries.firstIndex(end, count, (begin, most) -> {
-            List<Reply> page = page(Long.toString(begin), most, 0, false);
+        return LastEntries.firstIndex(commitIndex(statusAtEnd()) + 1, count, (begin, most) -> {
+            List<Reply> page = page(Long.toString(begin), most, 0);
             return new LastEntries.Page(page.stream().map(GlobalOrder::index).toList(), trimmedBefore);
         });
     }
 
-    void read(long count, long blockMs, boolean isFresh) {
+    /** Returns the leader's status, or for a stale read that of any node. */
+    private Map<String, String> statusAtEnd() {
+        if (freshness != Freshness.STALE) {
+            client.last(); // The leader then answers STATUS.
+        }
+        return client.status();
+    }
+
+    /** With an open end, a fast producer would keep a read going forever. After a failover, a follower may answer, and may lag. */
+    private long endOfRead() {
+        Map<String, String> status = statusAtEnd();
+        boolean knowsEnd = freshness == Freshness.STALE || "leader".equals(status.get("role"));
+        return knowsEnd ? Words.number(status.getOrDefault("last_index", "")) : Long.MAX_VALUE;
+    }
+
+    void read(long count, long blockMs) {
+        long end = Long.MAX_VALUE;
         long waitedMs = 0;
         long left = count;
         do {
             long sliceMs = left == count ? Math.min(StreamTail.BLOCK_MS, blockMs - waitedMs) : 0;
-            int printed = print(page(from, Math.min(left, PAGE), sliceMs, isFresh));
+            int printed = print(page(from, Math.min(left, ReadCommand.PAGE), sliceMs));
             if (trimmedBefore > 0) {
                 throw new CommandFailure("entries before " + trimmedBefore + " are trimmed; read from 0 or from there");
             }
@@ -71,14 +87,17 @@ final class GlobalOrder {
             if (printed == 0 && (left < count || waitedMs >= blockMs)) {
                 break;
             }
-        } while (left > 0);
+            if (printed > 0 && count == ReadCommand.UNLIMITED && end == Long.MAX_VALUE) {
+                end = endOfRead();
+            }
+        } while (left > 0 && next() <= end);
         if (left == count) {
             printer.noEntries();
         }
     }
 
     /**
-     * Reads are fresh, so a node that is cut off is left instead of waited for.
+     * Outlasts an outage of any length.
      *
      * @param skips is told of trimmed entries; null: they end the tail.
      */
@@ -87,13 +106,12 @@ final class GlobalOrder {
         long end = Long.MAX_VALUE;
         do {
             if (end == Long.MAX_VALUE && stop.getAsBoolean()) {
-                client.last();
-                end = commitIndex(client.status());
+                end = commitIndex(statusAtEnd());
             }
             Map<String, String> status = clusterId.isEmpty() ? client.status() : Outage.outlast(client::status, stop);
             clusterId = sameCluster(clusterId, status.getOrDefault("cluster_id", ""));
             long blockMs = end == Long.MAX_VALUE ? StreamTail.BLOCK_MS : 0;
-            int printed = print(Outage.outlast(() -> page(from, PAGE, blockMs, true), stop));
+            int printed = print(Outage.outlast(() -> page(from, ReadCommand.PAGE, blockMs), stop));
             printer.flush();
             if (trimmedBefore > 0) {
                 from = Long.toString(TailCommand.skipGap(next(), trimmedBefore, skips));
@@ -102,7 +120,10 @@ final class GlobalOrder {
             } else if (printed == 0) {
                 OutputWatch.check();
                 // Only internal entries lie up to there. If they were trimmed later, that would look like a gap.
-                from = next() > 0 ? Long.toString(Math.max(next(), commitIndex(status) + 1)) : from;
+                // A stale page proves nothing, because it may come from a node that lacks entries.
+                from = next() > 0 && freshness != Freshness.STALE
+                        ? Long.toString(Math.max(next(), commitIndex(status) + 1))
+                        : from;
             }
         } while (next() <= end);
     }
@@ -123,13 +144,13 @@ final class GlobalOrder {
         return Math.max(0, Words.number(status.getOrDefault("commit_index", "")));
     }
 
-    private List<Reply> page(String start, long count, long blockMs, boolean isFresh) {
+    private List<Reply> page(String start, long count, long blockMs) {
         List<String> words = new ArrayList<>(List.of("READ", start, "ALL", "COUNT", Long.toString(count)));
         if (blockMs > 0) {
             words.addAll(List.of("BLOCK", Long.toString(blockMs)));
         }
-        if (isFresh) {
-            words.add("FRESH");
+        if (freshness != Freshness.DEFAULT) {
+            words.add(freshness.name());
         }
         Reply reply = client.command(words.toArray(new String[0]));
         long first = reply instanceof Reply.Failure failure && failure.code().equals("TRIMMED")

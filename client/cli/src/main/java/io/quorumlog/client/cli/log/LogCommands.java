@@ -9,6 +9,7 @@ import static io.quorumlog.client.cli.text.Words.texts;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.client.cli.admin.ClusterCommands;
+import io.quorumlog.client.cli.session.Freshness;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.session.Transaction;
@@ -75,7 +76,8 @@ public final class LogCommands {
         if (read == null) {
             ClusterCommands.sendAsTyped(session, words, printer); // the node says what is wrong with it
         } else if (isAll) {
-            new GlobalOrder(session.client(), printer, read.start()).read(read.count(), read.blockMs(), read.isFresh());
+            new GlobalOrder(session.client(), printer, read.start(), read.freshness())
+                    .read(read.count(), read.blockMs());
         } else {
             read.run(session.client(), printer);
         }
@@ -95,7 +97,7 @@ public final class LogCommands {
             throw new CommandFailure("--state needs a file name: tail --state FILE");
         }
         List<String> arguments = texts(rest);
-        boolean isFresh = arguments.removeIf("fresh"::equalsIgnoreCase);
+        Freshness freshness = Freshness.take(arguments);
         boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
         if (isAll && state != null) {
             throw new CommandFailure("--state can't be combined with all; resume at the last printed index plus 1");
@@ -111,13 +113,15 @@ public final class LogCommands {
             throw notANumber("from", rest.get(0));
         }
         if (isAll) {
-            new GlobalOrder(session.client(), printer, start).tail(skips ? session.errors() : null, session.stop());
+            new GlobalOrder(session.client(), printer, start, freshness)
+                    .tail(skips ? session.errors() : null, session.stop());
             return;
         }
-        if (isFresh) {
+        if (freshness == Freshness.FRESH) {
             session.client().lastFresh(); // A tail misses nothing, so only the failure without a leader is left to add.
         }
-        new TailCommand(session.client(), printer, state, skips ? session.errors() : null).run(start, session.stop());
+        new TailCommand(session.client(), printer, state, skips ? session.errors() : null, freshness)
+                .run(start, session.stop());
     }
 
     public static void trim(Session session, List<byte[]> words, ReplyPrinter printer) {

@@ -5,6 +5,7 @@ import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.LogTail;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TrimmedException;
+import io.quorumlog.client.cli.session.Freshness;
 import io.quorumlog.client.cli.session.Start;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ErrorLines;
@@ -27,12 +28,13 @@ final class TailCommand {
     private final ReplyPrinter printer;
     private final TailState state; // or null
     private final ErrorLines skips; // or null
+    private final Freshness freshness;
     private Entry unsavedEntry; // the last one printed; null: the state has it
-    private Instant since; // the time at which it starts, until an entry is printed; else null
     private long end = Long.MAX_VALUE; // the last index to be printed, once it is told to stop
 
     /** @param skips is told of entries that were trimmed before they were read; null: they end the tail. */
-    TailCommand(QuorumLogClient client, ReplyPrinter printer, TailState state, ErrorLines skips) {
+    TailCommand(QuorumLogClient client, ReplyPrinter printer, TailState state, ErrorLines skips, Freshness freshness) {
+        this.freshness = freshness;
         this.client = client;
         this.printer = printer;
         this.state = state;
@@ -54,12 +56,15 @@ final class TailCommand {
     /** @return where to go on behind a gap. */
     private long tail(Start start, BooleanSupplier stop) {
         try (LogTail tail = open(start)) {
+            if (freshness == Freshness.STALE) {
+                tail.allowStale();
+            }
             try {
                 print(tail, stop);
                 return NOWHERE;
             } catch (TrimmedException e) {
                 flush(tail);
-                return behindGap(tail.position(), e);
+                return behindGap(tail.checkpoint().index() + 1, e);
             } catch (HistoryChangedException e) {
                 throw new CommandFailure(e.getMessage() + (state == null ? "" : state.advice()));
             } finally {
@@ -73,8 +78,12 @@ final class TailCommand {
         if (resumed != null) {
             return resumed;
         }
-        since = start.time();
-        return since == null ? client.tail(start.resolve(client)) : client.tail(since);
+        LogTail tail = start.time() == null ? client.tail(start.resolve(client, freshness)) : client.tail(start.time());
+        if (state != null && (start.time() != null || start.lastEntries() >= 0)) {
+            // Such a start moves, so the next run would skip the entries in between.
+            state.save(tail.checkpoint().index(), 0, tail.checkpoint().timestampMs());
+        }
+        return tail;
     }
 
     private long behindGap(long missed, TrimmedException e) {
@@ -102,7 +111,7 @@ final class TailCommand {
 
     private void print(LogTail tail, BooleanSupplier stop) {
         int unsaved = 0;
-        while (tail.position() <= end) {
+        while (tail.checkpoint().index() < end) {
             Entry entry = tail.next(Duration.ZERO);
             if (entry == null || unsaved == MOST_UNSAVED) {
                 flush(tail);
@@ -114,16 +123,22 @@ final class TailCommand {
             if (entry != null) {
                 printer.entry(entry);
                 unsavedEntry = entry;
-                since = null;
                 unsaved++;
             } else {
                 OutputWatch.check();
             }
             if (end == Long.MAX_VALUE && stop.getAsBoolean()) {
-                // Before its first entry, a tail from a time has no position that could pass the end.
-                end = since != null && client.readFresh(since, 1).isEmpty() ? 0 : client.last();
+                end = lastToPrint(tail);
             }
         }
+    }
+
+    /** Before its first entry, a tail from a time has no index that could pass the end. */
+    private long lastToPrint(LogTail tail) {
+        Instant since = tail.checkpoint().since().orElse(null);
+        boolean isDone =
+                since != null && freshness.read(client, since, 1, Duration.ZERO).isEmpty();
+        return isDone ? 0 : freshness.last(client);
     }
 
     private void flush(LogTail tail) {

@@ -75,11 +75,11 @@ final class TailState {
         clusterId = id.isEmpty() ? clusterId : id;
     }
 
-    /** The output has taken all entries up to this one. */
+    /** The output has taken all entries up to this one. The arguments are those of a {@link Position}. */
     void save(long index, long term, long timestampMs) {
         // Term and timestamp have a line of their own, so scripts that read the first line keep working.
         byte[] content = (new Position(clusterId, index, 0, 0) + "\n"
-                        + (term == 0 ? "" : term + " " + timestampMs + "\n"))
+                        + (term == 0 && timestampMs == 0 ? "" : term + " " + timestampMs + "\n"))
                 .getBytes(StandardCharsets.US_ASCII);
         Path written = file.resolveSibling(file.getFileName() + ".new");
         try {

@@ -3,6 +3,7 @@ package io.quorumlog.client.cli.session;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TrimmedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,11 +22,11 @@ public final class LastEntries {
     private LastEntries() {}
 
     /** The index from which a read returns the last {@code count} entries; 0 if the log has fewer. */
-    public static long firstIndex(QuorumLogClient client, long count) {
-        return firstIndex(client.last() + 1, count, (from, most) -> {
+    public static long firstIndex(QuorumLogClient client, long count, Freshness freshness) {
+        return firstIndex(freshness.last(client) + 1, count, (from, most) -> {
             try {
-                return new Page(
-                        client.read(from, most).stream().map(Entry::index).toList(), 0);
+                List<Entry> entries = freshness.read(client, from, most, Duration.ZERO);
+                return new Page(entries.stream().map(Entry::index).toList(), 0);
             } catch (TrimmedException e) {
                 if (e.first() <= from) {
                     throw e; // a node that contradicts itself

@@ -74,7 +74,7 @@ public record Start(long index, Instant time, long lastEntries) {
     }
 
     /** The index to read from; only if there is no time. */
-    public long resolve(QuorumLogClient client) {
-        return lastEntries < 0 ? index : LastEntries.firstIndex(client, lastEntries);
+    public long resolve(QuorumLogClient client, Freshness freshness) {
+        return lastEntries < 0 ? index : LastEntries.firstIndex(client, lastEntries, freshness);
     }
 }

@@ -49,6 +49,9 @@ public final class CommandFailure extends RuntimeException {
         if (meant != null && Words.text(words.get(1)).matches("(?s)[^-$@0-9].*")) {
             return text + "; " + Words.command(words) + " is for the plain log; for a stream, use " + meant;
         }
+        if (text.startsWith("no leader found") && Words.command(words).matches("read|tail")) {
+            return text + "; to read the entries that one node has, add stale";
+        }
         return USAGE_ERROR.matcher(text).find() ? text + HelpText.usage(words) : text;
     }
 

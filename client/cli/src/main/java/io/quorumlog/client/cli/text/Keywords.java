@@ -21,6 +21,7 @@ public final class Keywords {
             Map.entry("unordered", 0),
             Map.entry("force", 0),
             Map.entry("fresh", 0),
+            Map.entry("stale", 0),
             Map.entry("all", 0),
             Map.entry("nomkstream", 0),
             Map.entry("earliest", 0),
