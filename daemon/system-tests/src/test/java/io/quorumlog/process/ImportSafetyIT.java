@@ -47,12 +47,9 @@ final class ImportSafetyIT {
     private ToolRun run(final String url, final String... flags) throws IOException {
         final List<String> arguments = new ArrayList<>(List.of("--servers", cluster.servers(), "import", url));
         arguments.addAll(List.of(flags));
-        return ToolRun.run(
-                cluster,
-                Version.TODAY
-                        .script("client", arguments)
-                        .directory(cluster.directory().toFile()),
-                "");
+        final ProcessBuilder client = Version.TODAY.script("client", arguments);
+        client.environment().put("QUORUMLOG_REDIS_PASSWORD", url.contains("reader@") ? "p" : "");
+        return ToolRun.run(cluster, client.directory(cluster.directory().toFile()), "");
     }
 
     @Test
@@ -136,7 +133,7 @@ final class ImportSafetyIT {
                 RespClient copy = replica.client()) {
             copy.call("REPLICAOF", "127.0.0.1", URI.create(redis.url()).getPort());
             ProcessCluster.untilTrue("the replica", () -> copy.call("DBSIZE").equals(2L));
-            final String reader = "//reader:p@";
+            final String reader = "//reader@";
             run(replica.url().replace("//", reader), "--finish").expect(1, "is a replica");
             run(replica.url()).expect(0, "copied 2 new");
             source.call("XADD", "a", 2, "f", "v");
@@ -166,7 +163,7 @@ final class ImportSafetyIT {
     @Test
     void wrongUrlIsExplainedWithoutItsPassword() throws IOException {
         run("localhost:6379").expect(2, "must look like redis://host:6379/0 or, for TLS, rediss://host; user@ may");
-        final ToolRun bare = run(redis.url().replace("//", "//:ab%qz@"));
+        final ToolRun bare = run(redis.url().replace("//", "//ab%qz@"));
         bare.expect(2, "%25");
         assertFalse(bare.output().contains("qz"));
     }

@@ -31,6 +31,7 @@ class MigrationIT {
     final ProcessCluster other = new ProcessCluster(1);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
+    private String password = "";
 
     @BeforeEach
     void start() {
@@ -44,17 +45,13 @@ class MigrationIT {
     }
 
     private ToolRun copy(final String command, final String url, final String... flags) throws IOException {
-        return ToolRun.client(
-                cluster,
-                "",
-                Stream.concat(
-                                Stream.of(
-                                        command,
-                                        url,
-                                        "--state",
-                                        cluster.directory().resolve(command).toString()),
-                                Stream.of(flags))
-                        .toArray(String[]::new));
+        final String state = cluster.directory().resolve(command).toString();
+        final List<String> arguments = new ArrayList<>(List.of("--servers", cluster.servers(), "--timeout", "60"));
+        arguments.addAll(List.of(command, url, "--state", state));
+        arguments.addAll(List.of(flags));
+        final ProcessBuilder client = Version.TODAY.script("client", arguments);
+        client.environment().put("QUORUMLOG_REDIS_PASSWORD", password);
+        return ToolRun.run(cluster, client, "");
     }
 
     private static byte[] key(final int number) {
@@ -109,7 +106,8 @@ class MigrationIT {
     void changingStreamsAreCopiedInAndOut(final Path program) throws IOException {
         try (RedisServer redis = new RedisServer(program, cluster.directory(), "--requirepass", "p@ss");
                 RespClient source = redis.client()) {
-            final String url = redis.url().replace("//", "//:p%40ss@");
+            final String url = redis.url();
+            password = "p@ss";
             source.call("AUTH", "p@ss");
             source.call("SET", "cache", 1);
             change(source);

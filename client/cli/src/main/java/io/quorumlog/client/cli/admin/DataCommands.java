@@ -56,6 +56,8 @@ public record DataCommands(
                     .build());
         }
         try {
+            // The parser's errors quote the arguments that it does not expect.
+            words.stream().filter(word -> word.contains("://")).forEach(Server::refusePassword);
             CommandLine.ParseResult parsed = new CommandLine(spec)
                     .setExpandAtFiles(false)
                     .parseArgs(words.stream().skip(1).toArray(String[]::new));

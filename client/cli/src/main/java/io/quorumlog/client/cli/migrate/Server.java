@@ -42,6 +42,9 @@ public final class Server implements AutoCloseable {
     private static final int SEND_BYTES = 64 * 1024;
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final String PASSWORD_VARIABLE = "QUORUMLOG_REDIS_PASSWORD";
+    private static final Pattern PASSWORD = Pattern.compile("(?is):.*@|(pass|pwd|auth|secret)\\w*\\s*=");
+
     /** Failovers, and streams that have changed under a step. */
     private static final Pattern PASSING =
             Pattern.compile("NOLEADER|NOTLEADER|UNCERTAIN|LOADING|CONFLICT|NOGROUP|ERR no such key");
@@ -82,19 +85,21 @@ public final class Server implements AutoCloseable {
         timeoutNs = timeout.toNanos();
     }
 
-    /** Parses {@code redis[s]://[user[:password]@]host[:port][/database]}. */
+    /** Parses {@code redis[s]://[user@]host[:port][/database]}. */
     public static Server ofUrl(String url, Map<String, String> environment, Duration timeout) throws IOException {
+        refusePassword(url);
         Matcher parts = Pattern.compile(
-                        "(?:redis|valkey)(s?)://(?:([^:]*)(?::(.*))?@)?([^:/@\\[]+|\\[.+])(?::([0-9]{1,5}))?(?:/([0-9]{1,5})?)?")
+                        "(?:redis|valkey)(s?)://(?:([^:]*)@)?([^:/@\\[]+|\\[.+])(?::([0-9]{1,5}))?(?:/([0-9]{1,5})?)?")
                 .matcher(url);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "the URL must look like redis://host:6379/0 or, for TLS, rediss://host; user@ may precede the host");
+                    "the URL must look like redis://host:6379/0 or, for TLS, rediss://host; user@ may precede the host"
+                            + ", and a password belongs in " + PASSWORD_VARIABLE);
         }
         String user = decoded(parts.group(2), "default");
-        String password = decoded(parts.group(3), environment.getOrDefault("QUORUMLOG_REDIS_PASSWORD", ""));
+        String password = environment.getOrDefault(PASSWORD_VARIABLE, "");
         if (password.isEmpty() && !user.equals("default")) {
-            throw new IllegalArgumentException("the URL's user needs a password: set QUORUMLOG_REDIS_PASSWORD");
+            throw new IllegalArgumentException("the URL's user needs a password: set " + PASSWORD_VARIABLE);
         }
         Access access = password.isEmpty() ? Access.ANONYMOUS : Access.ANONYMOUS.withUser(user, password);
         if (!parts.group(1).isEmpty()) {
@@ -104,9 +109,9 @@ public final class Server implements AutoCloseable {
                             .orElse(null);
             access = access.withTls(new TlsFiles(file.apply("CERT"), file.apply("KEY"), file.apply("CA")));
         }
-        ServerAddress address = ServerAddress.parseList(parts.group(4) + ":" + decoded(parts.group(5), "6379"))
+        ServerAddress address = ServerAddress.parseList(parts.group(3) + ":" + decoded(parts.group(4), "6379"))
                 .get(0);
-        int database = Integer.parseInt(decoded(parts.group(6), "0"));
+        int database = Integer.parseInt(decoded(parts.group(5), "0"));
         Access login = access;
         return new Server(
                 address + "/" + database,
@@ -115,11 +120,19 @@ public final class Server implements AutoCloseable {
                 timeout);
     }
 
-    private static String decoded(@Nullable String part, String otherwise) {
-        // The decoder's own message would quote a part of the password.
-        if (part != null && part.replaceAll("%\\p{XDigit}{2}", "").contains("%")) {
+    /** Fails if a URL contains a password, because every user of a machine can see arguments. The message repeats none of the URL. */
+    public static void refusePassword(String url) {
+        if (PASSWORD.matcher(url.replaceFirst("^\\w+://", "")).find()) {
             throw new IllegalArgumentException(
-                    "a % in the URL's user or password must be written as %25; or set QUORUMLOG_REDIS_PASSWORD");
+                    "the URL (not shown) contains a password, which other users can read in the"
+                            + " process list; remove it, and set " + PASSWORD_VARIABLE);
+        }
+    }
+
+    private static String decoded(@Nullable String part, String otherwise) {
+        // The decoder's own message would quote the text, which may be a misplaced password.
+        if (part != null && part.replaceAll("%\\p{XDigit}{2}", "").contains("%")) {
+            throw new IllegalArgumentException("a % in the URL's user must be written as %25");
         }
         return part == null || part.isEmpty() ? otherwise : URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
     }
@@ -288,7 +301,8 @@ public final class Server implements AutoCloseable {
             if (PASSING.matcher(failure.text()).lookingAt()) {
                 throw new IOException(text);
             }
-            throw new StreamException(text + (failure.code().equals("NOAUTH") ? " Set QUORUMLOG_REDIS_PASSWORD." : ""));
+            throw new StreamException(
+                    text + (failure.code().equals("NOAUTH") ? " Set " + PASSWORD_VARIABLE + "." : ""));
         }
         if (words[0].equals("EXEC")) {
             for (Reply each : StreamReplies.array(reply, 0)) {
