@@ -57,12 +57,52 @@ final class ImportSafetyIT {
         run(redis.url(), "--finish").expect(0, "finished");
         source.call("XADD", "a", 2, "f", "v");
         source.call("XADD", "c", 1, "f", "v");
-        run(redis.url(), "--finish").expect(0, "the source has added since to 'a'");
+        run(redis.url(), "--finish").expect(1, "'a' lacks 1 messages from 2-0 to 2-0");
         target.call("FLUSHALL");
         target.call("XGROUP", "CREATE", "b", "g", "$", "MKSTREAM");
         source.call("XADD", "d", 1, "f", "v");
         run(redis.url(), "--finish")
                 .expect(1, ".state says that these streams are finished, but the cluster lacks them: 'a', 'b', 'c'");
+    }
+
+    @Test
+    void skippedStreamFailsUnlessItHasOrHasConsumedTheMessages() throws IOException {
+        final List<String> keys = List.of("drained", "consumed", "pending", "unread", "recreated", "busy", "other");
+        for (final String key : keys) {
+            Stream.of(1, 2, 3).forEach(id -> source.call("XADD", key, id, "f", "v"));
+        }
+        run(redis.url(), "--finish").expect(0, "both sides have the same 9 streams");
+        target.call("DEL", "b", "recreated", "busy", "other");
+        for (final String command : List.of(
+                "XGROUP CREATE drained g $",
+                "XTRIM drained MAXLEN 0",
+                "XGROUP CREATE consumed g 2",
+                "XADD consumed MAXLEN 2 4 f v",
+                "XGROUP CREATE pending g 1",
+                "XREADGROUP GROUP g c STREAMS pending >",
+                "XTRIM pending MAXLEN 1",
+                "XTRIM unread MAXLEN 1",
+                "XADD recreated 9 f v",
+                "XGROUP CREATE recreated g $",
+                "XADD busy 7 f v",
+                "XADD busy 8 f v",
+                "XADD busy MAXLEN 0 9 f v",
+                "XGROUP CREATE busy g $",
+                "XADD other 3 f other")) {
+            assertFalse(target.call((Object[]) command.split(" ", -1)) instanceof RespClient.Failure, command);
+        }
+
+        final ToolRun all = run(redis.url(), "--finish", "--skip-existing", "--state", "all");
+        all.expect(
+                1,
+                ": 'busy' lacks 3 messages from 1-0 to 3-0, which its consumers may have finished;"
+                        + " 'other' lacks 3 messages from 1-0 to 3-0; 'pending' lacks 1 messages from 2-0 to 2-0;"
+                        + " 'recreated' lacks 3 messages from 1-0 to 3-0; 'unread' lacks 2 messages from 1-0 to 2-0. ");
+        assertEquals(1L, target.call("XLEN", "b"));
+
+        source.call("DEL", "pending", "unread", "recreated", "busy", "other");
+        target.call("DEL", "b");
+        run(redis.url(), "--finish", "--skip-existing", "--state", "rest").expect(0, "compared only 1 streams");
     }
 
     @Test

@@ -89,7 +89,7 @@ final class OldFilesIT {
             // The state names another run of Redis, so the import needs to be told that this one has the same data.
             String state = file("import.state").toString();
             ToolRun.client(cluster, "", "import", redis.url(), "--state", state, "--finish", "--trust-source")
-                    .expect(0, "an earlier run has finished");
+                    .expect(1, "'done' lacks 1 messages from 2-0 to 2-0");
         }
 
         assertEquals(1L, call(cluster, 1, "XLEN done"));

@@ -1,13 +1,10 @@
 package io.quorumlog.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.OutcomeStreams;
-import io.quorumlog.client.streams.TrackedJobs;
 import io.quorumlog.codec.record.Level;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +57,7 @@ final class TrackedQueueDataIT {
         queue.call("XJOBRETRY q key:requeued");
         queue.failNext();
         final MessageId purged = queue.get(queue.add("purged", "running")).messageId();
+        queue.call("XNACK q workers SILENT IDS 1 " + purged);
         queue.call("XACK q workers " + purged);
         final List<String> ids = queue.addAll(STATES);
         final List<String> keys =
@@ -127,7 +125,7 @@ final class TrackedQueueDataIT {
     }
 
     @Test
-    void restoreKeepsTrackedJobsAndImportMakesThemPlain() throws IOException {
+    void restoreAndImportKeepTrackedJobs() throws IOException {
         final List<String> ids = queue.addAll(STATES);
         final String backup = cluster.directory().resolve("backup").toString();
         ToolRun.client(cluster, "", "backup", backup).expect(0, "000001-");
@@ -143,10 +141,7 @@ final class TrackedQueueDataIT {
         queue.call("FLUSHALL");
         final String state = cluster.directory().resolve("import.state").toString();
         ToolRun.client(cluster, "", "import", "redis://" + spare.clientAddress(1), "--state", state, "--finish")
-                .expect(0, "not copied: the setting JOBS of 'q'. Those tracked jobs become plain");
-        assertNull(TrackedJobs.of(queue.client, "q".getBytes(UTF_8)));
-        ToolRun.client(cluster, "queue create q --tracked\nqueue requeue q --all --yes\n")
-                .expect(0, "requeued 1 of 1 job\n");
-        assertEquals("unknown", queue.state("key:dead"));
+                .expect(0, "tracked: ");
+        assertEquals(STATES, queue.states(ids));
     }
 }

@@ -9,9 +9,15 @@ import io.quorumlog.backup.Chain;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.processes.FileTree;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +28,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 final class UndoDeletionIT {
     private static final String LARGE = "x".repeat(900_000);
+
+    /** The time of a retry is restored as a delay, which starts when the command arrives. */
+    private static final double RETRY_SLACK_MS = 60_000;
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1).setting("initial-compaction", "on");
@@ -80,9 +89,9 @@ final class UndoDeletionIT {
                     .expect(1, "--skip-existing");
             final ToolRun imported =
                     ToolRun.client(cluster, "", "import", url, "--state", state, "--finish", "--skip-existing");
-            imported.expect(0, "1 groups and 1 pending messages");
-            imported.expect(0, "deleted at once: the messages of stream 'aged'");
-            imported.expect(0, "the target has already: 'busy'");
+            imported.expect(1, "1 groups and 1 pending messages");
+            imported.expect(1, "deleted at once: the messages of stream 'aged'");
+            imported.expect(1, "'busy' lacks 1 messages");
             assertTrue(messages.equals(
                     List.of(client.call("XRANGE", "capped", "-", "+"), client.call("XRANGE", "jobs", "-", "+"))));
             ProcessCluster.untilTrue(
@@ -103,11 +112,15 @@ final class UndoDeletionIT {
                     "XADD jobs 1 k a",
                     "XADD jobs 2 k a",
                     "XADD jobs 3 k b",
+                    "XADD jobs 4 k c",
+                    "XADD jobs 5 k d",
                     "XGROUP CREATE jobs g 0",
-                    "XGROUP POLICY jobs g REDELIVER 3600000 ORDERBY k",
+                    "XGROUP POLICY jobs g REDELIVER 3600000 BACKOFF 7200000 ORDERBY k",
                     "XCFGSET jobs TRIMACKED 0",
                     "XREADGROUP GROUP g c STREAMS jobs >",
-                    "XNACK jobs g FAIL IDS 1 3 DELAY 3600000",
+                    "XNACK jobs g FAIL IDS 1 3 DELAY 0",
+                    "XNACK jobs g SILENT IDS 1 4 DELAY 86400000",
+                    "XNACK jobs g FAIL IDS 1 5",
                     "XGROUP PAUSE jobs g")) {
                 assertFalse(client.call((Object[]) command.split(" ", -1)) instanceof RespClient.Failure, command);
             }
@@ -124,13 +137,18 @@ final class UndoDeletionIT {
                             "--prefix",
                             "r:",
                             "--finish")
-                    .expect(0, "due at once: 1 pending messages");
+                    .expect(0, "finished");
+
+            for (final String id : List.of("4-0", "5-0")) {
+                assertEquals(
+                        nextAttemptMs(client, "jobs", id), nextAttemptMs(client, "r:jobs", id), RETRY_SLACK_MS, id);
+            }
 
             assertTrue(client.call("XINFO", "CONFIG", "r:later")
                     .toString()
                     .contains("schedule-field, at, schedule-target, r:jobs"));
             assertTrue(client.call("XINFO", "CONFIG", "r:jobs", "g").toString().contains("orderby, k"));
-            assertEquals(3L, ((List<?>) client.call("XPENDING", "r:jobs", "g")).get(0));
+            assertEquals(5L, ((List<?>) client.call("XPENDING", "r:jobs", "g")).get(0));
             assertEquals(1L, client.call("XGROUP", "RESUME", "r:jobs", "g"));
             assertEquals(
                     "[[r:jobs, [[3-0, [k, b]]]]]",
@@ -144,8 +162,112 @@ final class UndoDeletionIT {
                     client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "r:jobs", ">")
                             .toString());
             ProcessCluster.untilTrue(
-                    "TRIMACKED", () -> client.call("XLEN", "r:jobs").equals(2L));
+                    "TRIMACKED", () -> client.call("XLEN", "r:jobs").equals(4L));
             assertEquals(1L, client.call("XLEN", "r:later"));
+        }
+    }
+
+    private static double nextAttemptMs(final RespClient client, final String stream, final String id) {
+        final List<?> rows = (List<?>) client.call("XINFO", "PENDING", stream, "g", id, 1);
+        return ((Long) ((List<?>) rows.get(0)).get(5)).doubleValue();
+    }
+
+    /** The client's commands in the code blocks of the manual's procedure, for this test's nodes. */
+    private List<String> stepsOfTheManual() throws IOException {
+        final String page = Files.readString(Version.ROOT.resolve("docs/operate/backup.md"));
+        final String[] parts =
+                page.substring(page.indexOf("## Undo a deletion")).split("```", -1);
+        return IntStream.range(0, parts.length / 2)
+                .mapToObj(block -> parts[2 * block + 1]
+                        .lines()
+                        .filter(line -> line.startsWith("scripts/client") && !line.contains(" backup "))
+                        .collect(Collectors.joining("\n"))
+                        .replace(
+                                "scripts/client",
+                                Version.ROOT.resolve("scripts/client").toAbsolutePath() + " --servers "
+                                        + cluster.servers() + " --timeout 60")
+                        .replace("127.0.0.1:6600", spare.clientAddress(1)))
+                .toList();
+    }
+
+    private ToolRun shell(final String script) throws IOException {
+        final ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script);
+        Version.setJava(shell.environment());
+        return ToolRun.run(cluster, shell.directory(cluster.directory().toFile()), "");
+    }
+
+    private static List<String> values(final Object messages) {
+        return ((List<?>) messages)
+                .stream()
+                        .map(message ->
+                                ((List<?>) ((List<?>) message).get(1)).get(1).toString())
+                        .sorted()
+                        .toList();
+    }
+
+    /** Adds to both streams until it is stopped, and returns the values. */
+    private List<String> produce(final AtomicBoolean isStopped) {
+        final List<String> added = new ArrayList<>();
+        try (RespClient producer = cluster.client(1)) {
+            while (!isStopped.get()) {
+                final String value = "new-" + added.size();
+                Stream.of("orders", "events").forEach(key -> producer.call("XADD", key, "*", "f", value));
+                added.add(value);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            }
+        }
+        return added;
+    }
+
+    @Test
+    void manualGetsMessagesBackWhileProducersRun() throws IOException {
+        final Path backup = cluster.directory().resolve("backup");
+        final List<String> old =
+                IntStream.rangeClosed(1, 1000).mapToObj(i -> "old-" + i).toList();
+        final List<String> steps = stepsOfTheManual();
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            for (final String key : List.of("orders", "events")) {
+                old.forEach(value -> client.sendRaw("XADD " + key + " " + value.substring(4) + " f " + value + "\r\n"));
+                old.forEach(value -> assertFalse(client.receive() instanceof RespClient.Failure));
+            }
+            client.call("XGROUP", "CREATE", "orders", "billing", 0);
+            client.call("XREADGROUP", "GROUP", "billing", "c", "COUNT", 300, "STREAMS", "orders", ">");
+            client.call("XACK", "orders", "billing", 1, 300);
+            ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
+            restore(backup).expect(0, "2000 messages");
+            spare.startAll();
+            client.call("DEL", "orders", "events");
+
+            final AtomicBoolean isStopped = new AtomicBoolean();
+            final CompletableFuture<List<String>> produced = CompletableFuture.supplyAsync(() -> produce(isStopped));
+            try {
+                ProcessCluster.untilTrue(
+                        "the producer", () -> client.call("DBSIZE").equals(2L));
+                final ToolRun first = shell(steps.get(0));
+                first.expect(1, "'orders' lacks 1000 messages from 1-0 to 1000-0");
+                first.expect(1, "not copied: the groups 'billing' of 'orders'");
+                assertFalse(first.output().contains("the same"), first.output());
+                shell(steps.get(1) + "\n" + steps.get(3).replace("DELIVERED", "300-0"))
+                        .expect(0, "OK");
+                shell((steps.get(1) + "\n" + steps.get(2))
+                                .replace("orders", "events")
+                                .replace("FIRST LAST", "1-0 1000-0"))
+                        .expect(0, "");
+            } finally {
+                isStopped.set(true);
+            }
+
+            final List<String> expected = new ArrayList<>(old);
+            expected.addAll(produced.join());
+            expected.sort(null);
+            assertEquals(expected, values(client.call("XRANGE", "events", "-", "+")));
+            expected.removeAll(List.of("old-1", "old-300"));
+            assertEquals(expected, values(client.call("XRANGE", "orders", "-", "+")));
+            final String groups = client.call("XINFO", "GROUPS", "orders").toString();
+            assertTrue(groups.contains("lag, " + expected.size()), groups);
+            assertEquals(1000L, client.call("XLEN", "restored:orders"));
         }
     }
 

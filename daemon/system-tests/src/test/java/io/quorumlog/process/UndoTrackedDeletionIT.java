@@ -69,10 +69,15 @@ final class UndoTrackedDeletionIT {
     }
 
     private ToolRun runImport(final String state, final String... flags) throws IOException {
-        final List<String> arguments = new ArrayList<>(List.of("import", "redis://" + spare.clientAddress(1)));
+        return runImport(Version.TODAY, state, flags);
+    }
+
+    private ToolRun runImport(final Version version, final String state, final String... flags) throws IOException {
+        final List<String> arguments = new ArrayList<>(List.of("--servers", cluster.servers(), "--timeout", "60"));
+        arguments.addAll(List.of("import", "redis://" + spare.clientAddress(1)));
         arguments.addAll(List.of("--state", cluster.directory().resolve(state).toString(), "--finish"));
         arguments.addAll(List.of(flags));
-        return ToolRun.client(cluster, "", arguments.toArray(String[]::new));
+        return ToolRun.run(cluster, version.script("client", arguments), "");
     }
 
     private String submit(final String key, final String options) {
@@ -102,9 +107,9 @@ final class UndoTrackedDeletionIT {
         startSpare();
         queue.call("FLUSHALL");
 
-        runImport("state", "--tracked", "--match", "q").expect(1, "also needs the stream 'q:scheduled'");
+        runImport("state", "--match", "q").expect(1, "also needs the stream 'q:scheduled'");
         assertEquals(0, number(queue.call("DBSIZE")));
-        final ToolRun run = runImport("state", "--skip-existing", "--tracked");
+        final ToolRun run = runImport("state", "--skip-existing");
 
         run.expect(0, "tracked: 8 unfinished and 4 ended jobs of 'q'");
         assertFalse(run.output().matches("(?s).*(not tracked|due at once|become plain|only by ID).*"), run.output());
@@ -126,17 +131,54 @@ final class UndoTrackedDeletionIT {
         assertEquals(ids.get(0), submit("scheduled", "UNTIL ENDED"));
         assertEquals(ids.get(0), submit("scheduled", "REPLACE AT +3h"));
         queue.call("XJOBCANCEL q key:scheduled");
-        runImport("state", "--skip-existing", "--tracked").expect(1, "this copy is finished");
+        runImport("state", "--skip-existing").expect(1, "this copy is finished");
         assertEquals("canceled", queue.state(ids.get(0)));
 
+        // Scripts for release 0.10 have this option.
         final ToolRun renamed = runImport("renamed", "--tracked", "--prefix", "r:");
         renamed.expect(0, "tracked: 8 unfinished and 3 ended jobs of 'r:q'");
         renamed.expect(0, "not tracked: 1 ended jobs of 'r:q', whose dead letters name another queue");
     }
 
-    /** A run without the option leaves what an interrupted run does, and gives the target time to change. */
+    @Test
+    void queueThatExistsAgainIsCopiedOnlyWholeUnderAnotherName() throws IOException {
+        queue.addAll(List.of("scheduled", "ready"));
+        backUp();
+        startSpare();
+        queue.call("FLUSHALL");
+        queue.call("XADD q * f new");
+
+        runImport("state", "--skip-existing").expect(1, "'q:scheduled', because another stream of their tracked queue");
+
+        assertEquals(1, number(queue.call("DBSIZE")));
+        runImport("renamed", "--prefix", "r:").expect(0, "tracked: 2 unfinished");
+    }
+
+    @Test
+    void jobsOfALiveClusterStayTrackedWhileItsScheduleIsOff() throws IOException {
+        spare.setting("join", false).setting("read-only", false).startAll();
+        spare.awaitLevel(Level.NEWEST);
+        queue.call("FLUSHALL");
+        try (TrackedQueue live = new TrackedQueue(spare)) {
+            live.create();
+            final List<String> ids = live.addAll(STATES);
+            final long dueMs = live.get("key:scheduled").nextRunMs();
+            live.call("XCFGSET q:scheduled SCHEDULE OFF");
+
+            final String start = "XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key";
+            runImport("state").expect(0, "start them with " + start);
+
+            assertEquals(STATES, queue.states(ids));
+            queue.call(start);
+            assertEquals(dueMs, queue.get("key:scheduled").nextRunMs());
+        }
+    }
+
+    /** Release 0.10 leaves what an interrupted run does, and gives the target time to change. */
     @Test
     void laterRunFindsTheJobsThatHaveMovedAndNamesThoseThatItCannotRestore() throws IOException {
+        final String retrying = queue.add("retrying", "retrying");
+        final long retryMs = queue.get(retrying).nextRunMs();
         final String exhausted = queue.add("exhausted", "running");
         final String finished = queue.add("finished", "running");
         final MessageId finishedMessage = queue.get(finished).messageId();
@@ -147,19 +189,20 @@ final class UndoTrackedDeletionIT {
         backUp();
         startSpare();
         queue.call("DEL q q:scheduled");
-        runImport("state", "--skip-existing").expect(0, "run this again with --tracked");
+        runImport(Version.previous(), "state", "--skip-existing").expect(0, "run this again with --tracked");
 
         queue.call("XCFGSET q:scheduled SCHEDULE OFF");
-        runImport("state", "--skip-existing", "--tracked").expect(1, "not all jobs are tracked: for 'q'");
+        runImport("state", "--skip-existing").expect(1, "not all jobs are tracked: for 'q'");
         queue.call("XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key");
         queue.call("XCFGSET q JOBS workers q:scheduled q:outcomes");
         queue.call("XJOBRETRY q scheduled:" + dueMessage);
         queue.call("XNACK q workers FATAL IDS 1 " + exhaustedMessage);
         queue.call("XACK q workers " + finishedMessage);
         final String newer = submit("taken", "AT +1h");
-        final ToolRun run = runImport("state", "--skip-existing", "--tracked");
+        final ToolRun run = runImport("state", "--skip-existing");
 
-        run.expect(0, "tracked: 3 unfinished and 0 ended jobs of 'q'");
+        run.expect(0, "tracked: 4 unfinished and 0 ended jobs of 'q'");
+        assertEquals((double) retryMs, (double) queue.get(retrying).nextRunMs(), RETRY_SLACK_MS);
         run.expect(0, "not tracked: 1 unfinished jobs of 'q', whose messages the target does not have");
         run.expect(0, "unless you cancel them: '" + taken + "'");
         assertEquals(

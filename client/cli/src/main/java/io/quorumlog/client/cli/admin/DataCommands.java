@@ -121,8 +121,7 @@ public record DataCommands(
                             parsed.hasMatchedOption("--state")
                                     ? path(parsed.matchedOptionValue("--state", ""), "--state")
                                     : null,
-                            parsed.hasMatchedOption("--finish"),
-                            parsed.hasMatchedOption("--tracked"));
+                            parsed.hasMatchedOption("--finish"));
         }
     }
 

@@ -64,16 +64,53 @@ final class GroupCopy {
             for (String consumer : source.consumers(group.name())) {
                 out.write("XGROUP", "CREATECONSUMER", target.key(), group.name(), consumer);
             }
-            Pages rows = source.pending(group.name());
-            for (List<Reply> row = rows.next(); !row.isEmpty(); ) {
-                List<Reply> delivery = row.subList(1, 4);
-                List<Reply> ids = new ArrayList<>();
-                for (; !row.isEmpty() && row.subList(1, 4).equals(delivery) && ids.size() < 100; row = rows.next()) {
-                    ids.add(row.get(0));
-                }
-                claim(group.name(), ids, delivery, hasNack);
-            }
+            copyPending(group.name(), hasNack);
         }
+    }
+
+    /** A message that waits for a retry becomes pending with its delay, so that no worker of the target can get it early. */
+    private void copyPending(String group, boolean hasNack) throws IOException {
+        Server out = target.server();
+        Pages rows = out.clusterId == null ? source.pending(group) : source.pendingWithTimes(group);
+        boolean hasPolicy = false;
+        for (List<Reply> row = rows.next(); !row.isEmpty(); ) {
+            long delayMs = RetryTimes.delayMs(row);
+            if (delayMs > 0) {
+                if (!hasPolicy) {
+                    // Setting a delay needs REDELIVER. The delay then outlasts that policy.
+                    out.write("XGROUP", "POLICY", target.key(), group, "REDELIVER", RetryTimes.MAX_DELAY_MS);
+                    hasPolicy = true;
+                }
+                out.write(
+                        "XNACK",
+                        target.key(),
+                        group,
+                        "FAIL",
+                        "IDS",
+                        1,
+                        row.get(0),
+                        "RETRYCOUNT",
+                        number(row.get(3)),
+                        "FORCE",
+                        "DELAY",
+                        delayMs);
+                row = rows.next();
+                continue;
+            }
+            List<Reply> delivery = row.subList(1, 4);
+            List<Reply> ids = new ArrayList<>(List.of(row.get(0)));
+            for (row = rows.next(); isAlike(row, delivery) && ids.size() < 100; row = rows.next()) {
+                ids.add(row.get(0));
+            }
+            claim(group, ids, delivery, hasNack);
+        }
+        if (hasPolicy) {
+            out.write("XGROUP", "POLICY", target.key(), group, "OFF");
+        }
+    }
+
+    private static boolean isAlike(List<Reply> row, List<Reply> delivery) {
+        return !row.isEmpty() && row.subList(1, 4).equals(delivery) && RetryTimes.delayMs(row) == 0;
     }
 
     private void claim(String group, List<Reply> ids, List<Reply> delivery, boolean hasNack) throws IOException {

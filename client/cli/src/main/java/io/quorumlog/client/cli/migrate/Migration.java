@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -41,10 +42,15 @@ public final class Migration {
     private final Set<String> names;
     private final Preflight preflight;
     private final TrackedCopy tracked;
+    private final Findings gaps = new Findings();
+
+    /** The skipped streams that have a gap. */
+    private final Set<String> incomplete = new HashSet<>();
+
     private final Findings keptGroups = new Findings();
     private final Findings replacedGroups = new Findings();
     private final ProgressLine progress = new ProgressLine();
-    private String activity = "copying";
+    private String activity = "comparing";
     private int maxCount = Pages.MAX_COUNT;
     private boolean hasNack;
     private long deletedStreams;
@@ -78,7 +84,7 @@ public final class Migration {
     }
 
     /** Without a state file, it uses one in the working directory. */
-    public void run(@Nullable Path stateFile, boolean finishes, boolean tracks) throws IOException {
+    public void run(@Nullable Path stateFile, boolean finishes) throws IOException {
         source.identify();
         target.identify();
         checkServers(finishes);
@@ -92,14 +98,15 @@ public final class Migration {
                 checkSource(state, path);
                 selection.scan(state);
                 selection.check(state, path);
-                if (tracks) {
-                    tracked.select(selection.ofAllRuns(), state);
-                }
             });
-            if (!tracked.hasQueues()) {
+            findGaps(state);
+            retry(() -> tracked.select(selection, incomplete, state));
+            if (!tracked.hasQueues() && gaps.isEmpty()) {
                 selection.requireStreams(path);
             }
 
+            activity = "copying";
+            visited = 0;
             List<String> all = List.copyOf(names);
             for (int i = 0; i < all.size(); i += STREAMS_PER_STEP) {
                 List<String> some = all.subList(i, Math.min(all.size(), i + STREAMS_PER_STEP));
@@ -121,15 +128,49 @@ public final class Migration {
                 summary.add(
                         "not copied yet: groups, deletions, empty streams and expiry; stop the source's clients, and run this again with --finish");
             }
-            summary.addAll(preflight.warnings(finishes, tracks, path));
-            retry(() -> summary.addAll(flushAndListOmissions(state, finishes)));
+            summary.addAll(preflight.warnings(finishes, path));
+            retry(() -> summary.addAll(flushAndListOmissions(finishes)));
             if (finishes) {
                 retry(() -> state.finish(all, selection.namesOnTarget("*")));
                 summary.addAll(tracked.run(state, this::retry));
             }
         }
         summary.forEach(report);
-        tracked.requireComplete();
+        requireComplete();
+    }
+
+    /** Compares the streams that this run leaves alone. The target may do as it likes with what an earlier run has finished. */
+    private void findGaps(CopyState state) throws IOException {
+        for (String name : selection.skipped) {
+            retry(() -> {
+                Gap gap = Gap.of(copier(name), MessageId.ZERO);
+                if (!gap.isEmpty()) {
+                    gaps.add(gap.describe());
+                    incomplete.add(name);
+                }
+            });
+        }
+        for (String name : selection.finishedEarlier) {
+            retry(() -> {
+                Gap gap = Gap.of(copier(name), state.streams.getOrDefault(name, MessageId.ZERO));
+                if (!gap.isEmpty()) {
+                    gaps.add(gap.describe());
+                }
+            });
+        }
+    }
+
+    private void requireComplete() {
+        List<String> errors = new ArrayList<>(tracked.errors());
+        if (!gaps.isEmpty()) {
+            errors.add("the skipped streams on " + target.name + " lack messages of " + source.name + ": "
+                    + gaps.join("; ")
+                    + ". To get those back, copy the streams under other names with --match and --prefix, as \"Undo a deletion\" in"
+                    + " the manual shows. If you don't need them, leave the streams out with --match");
+        }
+        if (!errors.isEmpty()) {
+            throw new StreamException(String.join(". Also, ", errors));
+        }
     }
 
     private void checkServers(boolean finishes) throws IOException {
@@ -183,8 +224,9 @@ public final class Migration {
     private MessageId ownLastId(String name, CopyState state) throws IOException {
         RemoteStream.Counters found = copier(name).target().counters();
         if (found != null && found.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO))) {
-            throw new StreamException("another client has added messages to " + Server.shown(prefix + name) + " on "
-                    + target.name + "; delete that stream there to copy it again, or use --skip-existing");
+            throw new StreamException(
+                    "another client has added messages to " + Server.shown(prefix + name) + " on " + target.name
+                            + "; use --skip-existing, or if you don't need those messages, delete that stream there");
         }
         return found == null ? MessageId.ZERO : found.lastId();
     }
@@ -224,8 +266,10 @@ public final class Migration {
             progress.show("comparing: " + groups + " groups");
             retry(() -> prove(name, state));
         }
-        summary.add("finished: both sides have the same " + names.size() + " streams, " + messages + " messages, "
-                + groups + " groups and " + pending + " pending messages");
+        String result =
+                selection.leavesOutStreams() ? "copied and compared only " : "finished: both sides have the same ";
+        summary.add(result + names.size() + " streams, " + messages + " messages, " + groups + " groups and " + pending
+                + " pending messages");
         if (deletedStreams > 0) {
             summary.add("deleted: the copies of " + deletedStreams + " streams that the source no longer has");
         }
@@ -240,10 +284,14 @@ public final class Migration {
         final Set<String> configured = source.clusterId == null ? Set.of() : names;
         for (final String name : configured) {
             retry(() -> configure(PolicyCopy.policies(copier(name).source(), prefix)));
-            retry(() -> delayedRetries += PolicyCopy.delayedRetries(copier(name).source(), tracked.groupOf(name)));
+            if (target.clusterId == null) {
+                retry(() ->
+                        delayedRetries += PolicyCopy.delayedRetries(copier(name).source()));
+            }
         }
         if (delayedRetries > 0) {
-            summary.add("due at once: " + delayedRetries + " pending messages whose XNACK DELAY had not ended");
+            summary.add("due at once, because Redis has no delays: " + delayedRetries
+                    + " pending messages that wait for a retry");
         }
         for (final String name : configured) {
             retry(() -> configure(PolicyCopy.queueSettings(copier(name).source(), prefix)));
@@ -304,7 +352,7 @@ public final class Migration {
         if (wanted.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO))) {
             throw new StreamException(changed(stream.source()));
         }
-        stream.finish(wanted, foreign);
+        stream.finish(wanted, foreign, () -> ownLastId(name, state));
         state.set(name, wanted.lastId());
         foreign.forEach(group -> keptGroups.add(Server.shown(group) + " of " + Server.shown(prefix + name)));
         new GroupCopy(stream.source(), stream.target(), wanted.added()).copy(hasNack, state);
@@ -344,8 +392,8 @@ public final class Migration {
                 + " differs after the copy; stop its producers, consumers and policies, check the target's table-bytes, and run --finish again";
     }
 
-    private List<String> flushAndListOmissions(CopyState state, boolean finishes) throws IOException {
-        List<String> lines = selection.omissions(state);
+    private List<String> flushAndListOmissions(boolean finishes) throws IOException {
+        List<String> lines = selection.omissions();
         if (source.deniesInfo()) {
             lines.add(
                     "not checked: whether " + source.name + " has other databases, has restarted or has evicted streams"

@@ -10,7 +10,6 @@ import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Copies a stream's settings and the policies of its groups from another cluster. */
 final class PolicyCopy {
@@ -76,11 +75,14 @@ final class PolicyCopy {
         return commands;
     }
 
-    /** The number of pending messages that wait for the end of an XNACK DELAY, without those of one group. */
-    static long delayedRetries(final RemoteStream source, final @Nullable String exceptGroup) throws IOException {
+    /** The number of pending messages that wait for the end of an XNACK DELAY or a BACKOFF. */
+    static long delayedRetries(final RemoteStream source) throws IOException {
         long count = 0;
-        for (final String group : settings(source).isEmpty() ? List.<String>of() : source.groupNames()) {
-            count += group.equals(exceptGroup) ? 0 : state(source, group).delayedRetries();
+        for (final String group : source.groupNames()) {
+            final Pages rows = source.pendingWithTimes(group);
+            for (List<Reply> row = rows.next(); !row.isEmpty(); row = rows.next()) {
+                count += RetryTimes.delayMs(row) > 0 ? 1 : 0;
+            }
         }
         return count;
     }

@@ -40,7 +40,7 @@ final class Preflight {
         final String stream = "stream " + Server.shown(source.key());
         if (source.server().clusterId != null) {
             final List<Reply> settings = PolicyCopy.settings(source);
-            if (StreamReplies.optional(settings, "jobs-group") != null) {
+            if (target.clusterId == null && StreamReplies.optional(settings, "jobs-group") != null) {
                 trackedQueues.add(Server.shown(source.key()));
             }
             findLosses(source, stream, settings);
@@ -125,7 +125,7 @@ final class Preflight {
         return false;
     }
 
-    List<String> warnings(final boolean finishes, final boolean tracks, final Path state) {
+    List<String> warnings(final boolean finishes, final Path state) {
         final List<String> lines = new ArrayList<>();
         losses.lines()
                 .forEach(loss -> lines.add((finishes ? "deleted at once: " : "--finish will delete at once: ") + loss));
@@ -135,13 +135,9 @@ final class Preflight {
                             ? "delete those streams on the target; then import them with --match and a new state file"
                             : "continue from that with --trust-source --state " + state));
         }
-        if (!tracks && !trackedQueues.isEmpty()) {
-            lines.add("not copied: the setting JOBS of " + trackedQueues.join(", ")
-                    + ". Those tracked jobs become plain, so they hold no keys and can't be looked up"
-                    + (target.clusterId == null
-                            ? ""
-                            : "; to keep them tracked, run this again with --tracked"
-                                    + "; to track only new jobs, run queue create --tracked after the copy"));
+        if (!trackedQueues.isEmpty()) {
+            lines.add("not copied, because Redis does not have it: the setting JOBS of " + trackedQueues.join(", ")
+                    + ". Those tracked jobs become plain, so they hold no keys and can't be looked up");
         }
         obstacles.lines().forEach(obstacle -> lines.add("--finish will be refused: " + obstacle));
         final long limit = target.figure("table_limit_bytes");

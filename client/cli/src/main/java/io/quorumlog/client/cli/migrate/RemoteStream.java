@@ -92,4 +92,16 @@ record RemoteStream(Server server, String key) {
                 Pages.MAX_COUNT,
                 (from, count) -> server.list("XPENDING", key, group, from, "+", count));
     }
+
+    /** The same rows, to which a cluster adds the state and the time of the next attempt. */
+    Pages pendingWithTimes(String group) {
+        if (server.clusterId == null) {
+            return pending(group);
+        }
+        return new Pages(
+                MessageId.ZERO,
+                MessageId.END,
+                Pages.MAX_COUNT,
+                (from, count) -> server.list("XINFO", "PENDING", key, group, from, count));
+    }
 }

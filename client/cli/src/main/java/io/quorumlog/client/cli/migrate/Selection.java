@@ -16,13 +16,17 @@ final class Selection {
     /** As the source calls them. */
     final Set<String> names = new TreeSet<>();
 
+    final Set<String> finishedEarlier = new TreeSet<>();
+
+    /** The target has them from other clients. */
+    final Set<String> skipped = new TreeSet<>();
+
     private final Server source;
     private final Server target;
     private final String pattern;
     private final String prefix;
     private final boolean skipsExisting;
-    private final Set<String> finishedEarlier = new TreeSet<>();
-    private final Set<String> skipped = new TreeSet<>();
+    private final Set<String> heldBack = new TreeSet<>();
     private Set<String> onSource = Set.of();
 
     Selection(
@@ -47,6 +51,17 @@ final class Selection {
         names.stream().filter(state.finished::contains).forEach(finishedEarlier::add);
         names.removeAll(finishedEarlier);
         names.removeAll(skipped);
+        names.removeAll(heldBack);
+    }
+
+    /** Leaves out those of a tracked queue's streams that this run would copy. */
+    void holdBack(final List<String> streams) {
+        streams.stream().filter(names::contains).forEach(heldBack::add);
+        names.removeAll(heldBack);
+    }
+
+    boolean leavesOutStreams() {
+        return !skipped.isEmpty() || !finishedEarlier.isEmpty();
     }
 
     boolean isSourceEmpty() {
@@ -138,26 +153,38 @@ final class Selection {
         return found != null && found.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO));
     }
 
-    List<String> omissions(final CopyState state) throws IOException {
+    List<String> omissions() throws IOException {
         final List<String> lines = new ArrayList<>();
-        final List<String> grown = new ArrayList<>();
-        for (final String name : finishedEarlier) {
-            grown.addAll(isAhead(new RemoteStream(source, name), name, state) ? List.of(name) : List.of());
-        }
         if (!finishedEarlier.isEmpty()) {
             lines.add("not copied: " + finishedEarlier.size() + " streams that an earlier run has finished");
         }
-        if (!grown.isEmpty()) {
-            lines.add("not copied: the messages that the source has added since to " + Findings.ofNames(grown));
-        }
         if (!skipped.isEmpty()) {
             lines.add("not copied: " + skipped.size() + " streams that the target has already: "
-                    + Findings.ofNames(skipped) + "; copy them under other names with --match and --prefix");
+                    + Findings.ofNames(skipped));
+        }
+        final Findings groups = groupsOnlyOnSource();
+        if (!groups.isEmpty()) {
+            lines.add("not copied: the groups " + groups.join(", "));
+        }
+        if (!heldBack.isEmpty()) {
+            lines.add(
+                    "not copied: " + Findings.ofNames(heldBack)
+                            + ", because another stream of their tracked queue lacks messages; copy all of its streams with --prefix");
         }
         final long others = StreamReplies.number(source.call("DBSIZE")) - onSource.size();
         if (others > 0) {
             lines.add("not copied: " + others + " keys that are not streams, or do not match");
         }
         return lines;
+    }
+
+    private Findings groupsOnlyOnSource() throws IOException {
+        final Findings groups = new Findings();
+        for (final String name : skipped) {
+            final List<String> wanted = new ArrayList<>(new RemoteStream(source, name).groupNames());
+            wanted.removeAll(new RemoteStream(target, prefix + name).groupNames());
+            wanted.forEach(group -> groups.add(Server.shown(group) + " of " + Server.shown(prefix + name)));
+        }
+        return groups;
     }
 }

@@ -32,6 +32,10 @@ record SourceQueue(
         for (final String name : source.streams("*")) {
             source.sendUnchecked(
                     reply -> {
+                        if (reply instanceof Reply.Failure failure
+                                && failure.code().equals("NOPERM")) {
+                            return; // The user may be limited to the streams of the copy.
+                        }
                         final List<Reply> settings = PolicyCopy.settingsIn(reply, source);
                         if (optional(settings, "jobs-group") != null) {
                             tracked.put(name, settings);

@@ -70,9 +70,15 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
         return !copy.isEmpty();
     }
 
-    /** Makes the target equal to the source, and compares all messages. */
-    void finish(RemoteStream.Counters wanted, List<String> foreignGroups) throws IOException {
+    /**
+     * Makes the target equal to the source, and compares all messages.
+     *
+     * @param requireOwn fails if another client has added to the target, whose messages a new copy would delete
+     */
+    void finish(RemoteStream.Counters wanted, List<String> foreignGroups, Migration.Step requireOwn)
+            throws IOException {
         if (!reconcile(wanted)) {
+            requireOwn.run();
             delete(foreignGroups);
             copy(MessageId.ZERO, wanted.lastId());
             if (!reconcile(wanted)) {
@@ -121,12 +127,9 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
         Pages originals = source.messages(MessageId.ZERO, last, maxCount);
         long left = wanted.length();
         List<Reply> original = next(originals, left--);
-        target.server()
-                .write(
-                        "XTRIM",
-                        target.key(),
-                        original.isEmpty() ? "MAXLEN" : "MINID",
-                        original.isEmpty() ? 0 : original.get(0));
+        // It never trims beyond the source's last ID, where another client may just have added a message.
+        MessageId first = original.isEmpty() ? new MessageId(last.ms(), last.sequence() + 1) : Pages.id(original);
+        target.server().write("XTRIM", target.key(), "MINID", first);
         Pages copies = target.messages(MessageId.ZERO, last, maxCount);
         for (List<Reply> copy = copies.next(); !copy.isEmpty(); copy = copies.next()) {
             if (copy.equals(original)) {

@@ -4,15 +4,16 @@ import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The option --tracked. Once the streams are finished, it gives the target's queues the setting JOBS, and tracks their jobs again. A later
- * run continues with the queues that an earlier one has not completed.
+ * Keeps jobs tracked between two clusters. Once the streams are finished, it gives the target's queues the setting JOBS, and tracks their
+ * jobs again. A later run continues with the queues that an earlier one has not completed.
  */
 final class TrackedCopy {
     /** Runs a step, and repeats it after a failover. */
@@ -24,6 +25,7 @@ final class TrackedCopy {
     private final Server target;
     private final String prefix;
     private final Map<String, SourceQueue> queues = new LinkedHashMap<>();
+    private final Set<SourceQueue> suspended = new HashSet<>();
     private final Findings failures = new Findings();
     private Set<String> copied = Set.of();
 
@@ -36,25 +38,27 @@ final class TrackedCopy {
     /**
      * Chooses the queues that have a stream in the copy. It fails, before anything is copied, if the target could not track one of them.
      *
-     * @param streams those that this run or an earlier one copies
+     * @param incomplete the skipped streams that lack messages. A queue with one must be copied whole under another name, so copying its
+     *     other streams now would run their jobs twice.
      */
-    void select(final Set<String> streams, final CopyState state) throws IOException {
-        checkServers();
-        copied = streams;
+    void select(final Selection selection, final Set<String> incomplete, final CopyState state) throws IOException {
         queues.clear();
+        if (source.clusterId == null || target.clusterId == null) {
+            return;
+        }
+        final List<SourceQueue> complete = new ArrayList<>();
         for (final SourceQueue queue : SourceQueue.findAll(source)) {
+            if (Collections.disjoint(queue.streams(), incomplete)) {
+                complete.add(queue);
+            } else {
+                selection.holdBack(queue.streams());
+            }
+        }
+        copied = selection.ofAllRuns();
+        for (final SourceQueue queue : complete) {
             if (queue.streams().stream().anyMatch(name -> copied.contains(name) && !state.isTracked(queue, name))) {
                 checkStreams(queue);
                 queues.put(queue.name(), queue);
-            }
-        }
-    }
-
-    private void checkServers() {
-        for (final Server server : List.of(source, target)) {
-            if (server.clusterId == null) {
-                throw new StreamException("--tracked copies from one quorumlog cluster to another, but " + server.name
-                        + " is not known to be one; leave the option out");
             }
         }
     }
@@ -77,13 +81,6 @@ final class TrackedCopy {
         return !queues.isEmpty();
     }
 
-    /** The group of a stream whose delayed retries keep their times; null if there is none. */
-    @Nullable
-    String groupOf(final String stream) {
-        final SourceQueue queue = queues.get(stream);
-        return queue == null ? null : queue.group();
-    }
-
     /** Returns the lines of the summary. Unfinished jobs come first, so that no queue's ended jobs take their room. */
     List<String> run(final CopyState state, final Retrier retrier) throws IOException {
         final List<JobCopy> copies = new ArrayList<>();
@@ -98,6 +95,11 @@ final class TrackedCopy {
             final SourceQueue queue = jobs.queue;
             if (succeeds(queue, retrier, jobs::trackEnded)) {
                 lines.addAll(jobs.summary());
+                if (suspended.contains(queue)) {
+                    lines.add("not running yet: the scheduled jobs of " + Server.shown(prefix + queue.name())
+                            + ", because SCHEDULE is off on the source; start them with "
+                            + String.join(" ", scheduleOn(queue)));
+                }
                 queue.streams().stream().filter(copied::contains).forEach(name -> state.addTracked(queue, name));
             }
         }
@@ -128,22 +130,45 @@ final class TrackedCopy {
                     + " with a DEADLETTER; create that, or copy the queue under another name with --prefix");
         }
         final String outcomes = prefix + queue.outcomes();
-        final Object[] setting = {"XCFGSET", copy.key(), "JOBS", queue.group(), prefix + queue.schedule(), outcomes};
-        if (StreamReplies.optional(PolicyCopy.settings(copy), "jobs-group") != null) {
-            target.call(setting);
-            return;
-        }
+        final String schedule = prefix + queue.schedule();
+        final boolean hasJobs = StreamReplies.optional(PolicyCopy.settings(copy), "jobs-group") != null;
+        // A live source must turn its schedule off for the copy, but only a queue with a schedule accepts JOBS.
+        final boolean isSuspended = !hasSchedule(source, queue.schedule()) && !hasSchedule(target, schedule);
         target.write("MULTI");
-        target.write(setting);
-        target.write("XCFGSET", outcomes, "MAXAGE", queue.maxAgeMs());
+        if (isSuspended) {
+            target.write(scheduleOn(queue).toArray());
+        }
+        target.write("XCFGSET", copy.key(), "JOBS", queue.group(), schedule, outcomes);
+        if (!hasJobs) {
+            target.write("XCFGSET", outcomes, "MAXAGE", queue.maxAgeMs());
+        }
+        if (isSuspended) {
+            target.write("XCFGSET", schedule, "SCHEDULE", "OFF");
+            suspended.add(queue);
+        }
         target.call("EXEC");
     }
 
-    /** Fails if {@link #run} has left a queue incomplete. */
-    void requireComplete() {
-        if (!failures.isEmpty()) {
-            throw new StreamException("the streams are copied, but not all jobs are tracked: "
-                    + failures.join(". Also, ") + ". Correct that, and run this again to continue");
-        }
+    private static boolean hasSchedule(final Server server, final String stream) throws IOException {
+        return StreamReplies.optional(PolicyCopy.settings(new RemoteStream(server, stream)), "schedule-field") != null;
+    }
+
+    private List<String> scheduleOn(final SourceQueue queue) {
+        return List.of(
+                "XCFGSET",
+                prefix + queue.schedule(),
+                "SCHEDULE",
+                "job-at",
+                prefix + queue.name(),
+                "REPLACEBY",
+                "job-key");
+    }
+
+    /** Empty unless {@link #run} has left a queue incomplete. */
+    List<String> errors() {
+        return failures.isEmpty()
+                ? List.of()
+                : List.of("not all jobs are tracked: " + failures.join(". Also, ")
+                        + ". Correct that, and run this again to continue");
     }
 }
