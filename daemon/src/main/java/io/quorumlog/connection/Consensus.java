@@ -49,6 +49,9 @@ public interface Consensus {
     /** Why this leader may be unable to append or commit, and what to do about it. The text is only for errors and warnings. */
     String commitObstacle();
 
+    /** A clause that says how blank members prevent an election; empty if they do not. */
+    String electionObstacle();
+
     /** Whether this member's disk is full of plain entries, so that either retention frees space or the node stops. */
     boolean awaitsRetention();
 

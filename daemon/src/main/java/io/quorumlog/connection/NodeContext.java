@@ -112,6 +112,10 @@ public final class NodeContext {
             // NOTLEADER would be untrue, and would send the client away from the right node.
             return "NOLEADER this node lost and regained leadership; nothing was appended, so try again";
         }
+        final String obstacle = ports.consensus().electionObstacle();
+        if (!obstacle.isEmpty()) {
+            return "NOLEADER " + obstacle;
+        }
         final int leaderId = ports.consensus().leaderId();
         final String address = leaderId == 0 ? null : ports.consensus().clientAddress(leaderId);
         return address == null

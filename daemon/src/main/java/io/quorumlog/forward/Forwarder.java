@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * newest barrier has had no effect and never will, so it is sent again.
  */
 final class Forwarder implements LogListener, Router {
-    static final String NO_MAJORITY = "this node has not reached a leader with a majority for "
+    private static final String NO_MAJORITY = "this node has not reached a leader with a majority for "
             + NodeContext.FAILOVER_TIMEOUTS + " election timeouts";
     private static final String BEHIND =
             "this node has not kept up with the leader, because its disk is full or slow, or it is catching up";
@@ -446,6 +446,12 @@ final class Forwarder implements LogListener, Router {
         return probe > 0 && consensus.answeredFreshRead() >= probe && consensus.reachableLeaderId() != 0;
     }
 
+    /** A clause that says why no leader has answered. */
+    String causeOfNoLeader() {
+        final String obstacle = consensus.electionObstacle();
+        return obstacle.isEmpty() ? NO_MAJORITY : obstacle;
+    }
+
     /**
      * Fails the connections that have waited too long. A wait counts from the connection's first request, its last
      * reply, or the last successful probe, whichever is latest.
@@ -456,7 +462,7 @@ final class Forwarder implements LogListener, Router {
             connection.expiryTick = Math.max(connection.expiryTick, lastSuccessTick + MAX_SILENT_TICKS);
             if (connection.forwarded > 0 && ticks >= connection.expiryTick) {
                 connection.expiryTick = ticks + MAX_SILENT_TICKS;
-                connection.giveUp(isBehind() ? BEHIND : NO_MAJORITY);
+                connection.giveUp(isBehind() ? BEHIND : causeOfNoLeader());
             } else if (connection.forwarded > 0) {
                 earliestExpiryTick = Math.min(earliestExpiryTick, connection.expiryTick);
             }

@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * node, as the leader of one term, or all through the channel, so none can overtake another.
  */
 final class OriginConnection implements Origin {
-    private static final String NO_LEADER =
-            "NOLEADER " + Forwarder.NO_MAJORITY + "; the command did not run, so try again";
     private static final String STOPPING =
             "UNCERTAIN this node is shutting down before the command was decided: it may or may not take effect";
 
@@ -112,7 +110,7 @@ final class OriginConnection implements Origin {
         forward(1);
         // The rest of a pipeline must not wait as long again.
         if (forwarded == 1 && consensus.nowNs() >= context.request().sharedDeadlineNs()) {
-            failAll(NO_LEADER, Errors.UNCERTAIN);
+            failAll(notRun(forwarder.causeOfNoLeader()), Errors.UNCERTAIN);
         } else if (context.request().sharedDeadlineNs() != Long.MAX_VALUE) {
             forwarder.shortenWait(this);
         }
@@ -165,7 +163,7 @@ final class OriginConnection implements Origin {
         if (command == Command.EXEC) {
             context.transaction().end();
         }
-        context.replies().error(NO_LEADER);
+        context.replies().error(notRun(forwarder.causeOfNoLeader()));
         onGivenUp();
         return Outcome.TAKEN;
     }
@@ -303,11 +301,13 @@ final class OriginConnection implements Origin {
      * @param cause a clause such as "the leader can't commit"
      */
     void giveUp(final String cause) {
-        if (failAll(
-                "NOLEADER " + cause + "; the command did not run, so try again",
-                "UNCERTAIN " + cause + "; the command may or may not have taken effect")) {
+        if (failAll(notRun(cause), "UNCERTAIN " + cause + "; the command may or may not have taken effect")) {
             onGivenUp();
         }
+    }
+
+    private static String notRun(final String cause) {
+        return "NOLEADER " + cause + "; the command did not run, so try again";
     }
 
     @Override

@@ -131,7 +131,7 @@ public final class MetricsText {
         }
         single("term", GAUGE, "The Raft term.", status.term());
         single("leader_id", GAUGE, "ID of the leader; 0 if unknown.", status.leaderId());
-        single("blank", GAUGE, "1 while data is incomplete.", replica.isBlank() ? 1 : 0);
+        single("blank", GAUGE, "1 while data is incomplete.", replica.status().isBlank() ? 1 : 0);
         membership(status);
         single("level", GAUGE, "The cluster's feature level.", status.level().now());
         single("elections_total", COUNTER, "Elections started by this node.", status.electionsTotal());

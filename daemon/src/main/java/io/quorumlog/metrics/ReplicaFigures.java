@@ -10,7 +10,6 @@ import io.quorumlog.status.ScheduleFigures;
  * What a member's replica knows at one moment.
  *
  * @param status what STATUS shows
- * @param isBlank whether this member has no data or lost some, and no leader has brought it up to date yet
  * @param isCaughtUp whether it has what the leader has committed
  * @param trims that deleted client entries, in the order of {@link TrimCause}
  * @param leaderChangesTotal how often another member than the last one was seen to lead
@@ -25,7 +24,6 @@ import io.quorumlog.status.ScheduleFigures;
  */
 public record ReplicaFigures(
         NodeStatus status,
-        boolean isBlank,
         boolean isCaughtUp,
         long[] trims,
         long leaderChangesTotal,

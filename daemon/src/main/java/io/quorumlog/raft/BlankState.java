@@ -12,21 +12,17 @@ import io.quorumlog.codec.peer.VoteRequest;
  * lost its promises, or its log was damaged. Until a leader has brought it up to date ({@link BlankFollowers}), it
  * marks every message as blank, and those messages do not count for commits, reads or check-quorum.
  *
- * <p>Members that are all empty bootstrap a cluster together. Once a log exists, no election relies on a blank member's
- * memory: it votes only after every other member has agreed ({@link VoteInquiries}), and it needs all votes to become
- * leader. A member that knows it has lost entries does not vote at all.
+ * <p>No election relies on a blank member's memory. It needs all votes to become leader, also to bootstrap a cluster,
+ * because any member that it passed over could hold the log. It votes for a candidate that is not blank only after every
+ * other member has agreed ({@link VoteInquiries}). A member that knows it has lost entries does not vote at all.
  */
 final class BlankState {
     private final RaftConfig config;
     private final MemberSlots members;
     private final RaftLog log;
     private final Connections connections;
-    private final long startedNs;
     /** By slot, what the other members report. The handshake sets a flag; replies can only clear it. */
     private final boolean[] others;
-
-    /** By slot, what the attempts to connect have shown. */
-    private final ProbeResult[] probes = new ProbeResult[MemberSlots.CAPACITY];
 
     /** Never changes back to true. */
     private boolean blank;
@@ -42,14 +38,12 @@ final class BlankState {
             final MemberSlots members,
             final RaftLog log,
             final Connections connections,
-            final boolean blank,
-            final long nowNs) {
+            final boolean blank) {
         this.config = config;
         this.members = members;
         this.log = log;
         this.connections = connections;
         this.blank = blank;
-        startedNs = nowNs;
         others = new boolean[MemberSlots.CAPACITY];
         logExists = log.lastIndex() > 0;
     }
@@ -77,27 +71,6 @@ final class BlankState {
 
     void onHandshake(final int slot, final boolean isBlank) {
         others[slot] = isBlank;
-        probes[slot] = ProbeResult.NO_CLUSTER;
-    }
-
-    /** A cluster does not cease to exist when its member stops, so only a connection takes back that result. */
-    void onProbe(final int slot, final ProbeResult result) {
-        if (probes[slot] != ProbeResult.HAS_CLUSTER) {
-            probes[slot] = result;
-        }
-    }
-
-    private boolean hasProbe(final ProbeResult wanted) {
-        for (final ProbeResult result : probes) {
-            if (result == wanted) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean knowsOfLog() {
-        return logExists || hasProbe(ProbeResult.HAS_CLUSTER);
     }
 
     /** Within one connection, a member can leave the blank state but cannot enter it. */
@@ -132,7 +105,7 @@ final class BlankState {
 
     /** Only a blank member that knows of no log may vote for a candidate that wants to bootstrap a cluster. */
     boolean allowsVoteFor(final VoteRequest request) {
-        return !isBootstrap(request) || (blank && !knowsOfLog());
+        return !isBootstrap(request) || (blank && !logExists);
     }
 
     /** A blank candidate that has a log is not bootstrapping. It needs all votes, so any member may vote for it. */
@@ -152,28 +125,19 @@ final class BlankState {
      */
     Quorum newVotes() {
         final int[] voters = members.voterSlots();
-        return needsAllVotes() ? new Quorum(voters, voters.length) : new Quorum(voters);
+        return blank ? new Quorum(voters, voters.length) : new Quorum(voters);
     }
 
-    private boolean needsAllVotes() {
-        return blank && log.lastIndex() > 0;
-    }
-
-    boolean allowsCampaign(final long nowNs) {
+    boolean allowsCampaign() {
         if (!blank) {
             return true;
         }
-        if (isExcludedFromElections()) {
-            return false;
-        }
-        return needsAllVotes() ? connections.areAllUp() && !log.hasLostEntries() : mayBootstrap(nowNs);
+        final boolean couldLead = log.lastIndex() > 0 ? !log.hasLostEntries() : !logExists;
+        return couldLead && !isExcludedFromElections() && connections.areAllUp();
     }
 
-    /** Bootstrapping requires that no member knows of a log. Only unreachable ones are passed over, after a wait. */
-    private boolean mayBootstrap(final long nowNs) {
-        return !knowsOfLog()
-                && !hasProbe(ProbeResult.UNANSWERED)
-                && (connections.areAllUp()
-                        || nowNs - startedNs >= RaftLimits.FOUNDING_TIMEOUTS * config.electionTimeoutNs());
+    /** Whether this member takes itself for a member of a new cluster. */
+    boolean awaitsBootstrap() {
+        return blank && !logExists && !isExcludedFromElections();
     }
 }

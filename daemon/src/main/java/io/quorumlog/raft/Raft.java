@@ -49,6 +49,7 @@ public final class Raft {
     private final ElectionTimer electionTimer;
     private final BlankState blankState;
     private final VotePolicy votePolicy;
+    private final ElectionObstacle electionObstacle;
     private final MessageSender sender;
 
     private Role role;
@@ -106,8 +107,9 @@ public final class Raft {
         connections = new Connections(members, self);
         memberTimeouts = new MemberTimeouts(config, members);
         electionTimer = new ElectionTimer(config, members, timeouts, connections, effects);
-        blankState = new BlankState(config, members, log, connections, blank, nowNs);
+        blankState = new BlankState(config, members, log, connections, blank);
         votePolicy = new VotePolicy(this, effects);
+        electionObstacle = new ElectionObstacle(this);
         sender = new MessageSender(this, effects);
         checkIsInLog(commitIndex);
         Invariant.check(
@@ -217,13 +219,6 @@ public final class Raft {
         }
     }
 
-    /** Reports what an attempt to connect to a member has shown. It can only keep this member from bootstrapping. */
-    public void onProbe(final int member, final ProbeResult result) {
-        if (membership.contains(member)) {
-            blankState.onProbe(members.slotOf(member), result);
-        }
-    }
-
     /** Reports that another member knows of a membership change. */
     public void onMembersChangedElsewhere() {
         blankState.onMembersChanged();
@@ -234,6 +229,7 @@ public final class Raft {
         final int slot = slotFor(member);
         connections.set(slot, up);
         electionTimer.onConnection(slot);
+        electionObstacle.onConnection();
         role.onConnection(slot, up);
         if (!up) {
             votePolicy.onDisconnected();
@@ -633,6 +629,11 @@ public final class Raft {
         return blankState.isReportedBlank(durableSeq);
     }
 
+    /** Returns a clause that says how blank members prevent an election; empty if they do not. */
+    public String electionObstacle() {
+        return electionObstacle.describe();
+    }
+
     /** Returns the latest time at which {@link #fireTimers()} must be called. */
     public long deadlineNs() {
         return role.deadlineNs();
@@ -771,7 +772,7 @@ public final class Raft {
     /** A member cannot even start a term while its disk hangs or its log is full. */
     boolean mayCampaign() {
         return members.isVoter(self)
-                && blankState.allowsCampaign(nowNs)
+                && blankState.allowsCampaign()
                 && isHardStateDurable()
                 && log.acceptsEntries()
                 && !isUnflushedForLongerThan(config.electionTimeoutNs());

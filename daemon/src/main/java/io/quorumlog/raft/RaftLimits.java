@@ -108,13 +108,6 @@ final class RaftLimits {
     static final long UNKNOWN_CAMPAIGN_NS = 30L * 60 * 1_000_000_000;
 
     /**
-     * Election timeouts from its start for which a blank member waits for all others before it campaigns. Members that
-     * are connected when the cluster is founded stop being blank with the leader's first message. A member that
-     * connects later has to wait for answers from the others ({@link BlankFollower}).
-     */
-    static final int FOUNDING_TIMEOUTS = 5;
-
-    /**
      * The longest wait of a sole voter without data. If it has lost its disk after the cluster grew, the other members
      * reconnect within this time, and keep it from bootstrapping.
      */

@@ -4,8 +4,10 @@ import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.RecentEvents;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -15,6 +17,7 @@ import java.util.stream.IntStream;
  */
 public final class MemberEvents {
     private static final int NOBODY = 0;
+    private static final long OBSTACLE_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final int memberId;
     private final ReplicaLog log;
@@ -26,6 +29,8 @@ public final class MemberEvents {
     private boolean awaitsCommit;
     private long seenTerm;
     private int seenVote;
+    private String seenObstacle = "";
+    private long obstacleCheckedNs = Raft.NEVER;
 
     // The newest request for a vote, and whether it was refused because this member is blank.
     private int candidate;
@@ -121,6 +126,23 @@ public final class MemberEvents {
         seenTerm = log.term();
         seenVote = log.votedFor();
         note("blank=no term=" + term + " leader=" + byLeaderId);
+    }
+
+    /** Reports each new obstacle to an election. The first check waits too, because members take a moment to connect. */
+    void noteObstacle(final Raft raft, final long nowNs) {
+        if (obstacleCheckedNs == Raft.NEVER) {
+            obstacleCheckedNs = nowNs;
+        }
+        if (nowNs - obstacleCheckedNs < OBSTACLE_CHECK_NS) {
+            return;
+        }
+        obstacleCheckedNs = nowNs;
+        final String obstacle = raft.electionObstacle();
+        if (!obstacle.isEmpty() && !obstacle.equals(seenObstacle)) {
+            final String report = (log.term() == 0 ? "bootstrap" : "election") + "=blocked reason=\"" + obstacle + "\"";
+            environment.listener().onElectionBlocked(report);
+        }
+        seenObstacle = obstacle;
     }
 
     // Refused votes.

@@ -25,7 +25,6 @@ import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.ElectionTimeouts;
 import io.quorumlog.raft.Membership;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
@@ -428,11 +427,6 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
-    public void onProbe(final int member, final ProbeResult result) {
-        raft.onProbe(member, result);
-    }
-
-    @Override
     public void onRemoved(final int reporter) {
         environment.host().onRemoved(reporter);
     }
@@ -487,6 +481,7 @@ public final class Replica implements ReplicaPort {
         }
         marks.fire(nowNs);
         users.onIteration(nowNs);
+        events.noteObstacle(raft, nowNs);
     }
 
     @Override

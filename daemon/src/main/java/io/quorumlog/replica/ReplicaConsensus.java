@@ -105,6 +105,11 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
+    public String electionObstacle() {
+        return raft.electionObstacle();
+    }
+
+    @Override
     public String commitObstacle() {
         if (space.firstRefusedIndex() <= log.lastIndex()) {
             return "a follower's disk is full: free some space on that disk";

@@ -23,6 +23,9 @@ public interface ReplicaListener {
     /** This member has refused a vote only because it is blank. */
     void onVoteWithheld(int candidate, long term, String reason);
 
+    /** Blank members prevent an election. The report says which members are missing. */
+    void onElectionBlocked(String report);
+
     /** This member is no longer blank: {@code leaderId} has brought it up to date, or bootstraps the cluster. */
     void onBlankStateEnded(long term, int leaderId);
 

@@ -58,7 +58,6 @@ final class ReplicaMetrics {
             final NodeStatus status, final boolean isCaughtUp, final long[] trims, final Sessions sessions) {
         return new ReplicaFigures(
                 status,
-                raft.isBlank(),
                 isCaughtUp,
                 trims,
                 leaderChangesTotal,

@@ -3,7 +3,6 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.session.Sessions;
 import java.util.function.IntPredicate;
 
@@ -58,9 +57,6 @@ public interface ReplicaPort {
 
     /** A connection to a member stands, or is gone. */
     void onPeerConnection(int member, boolean up);
-
-    /** An attempt to connect to a member has shown whether it belongs to a cluster. */
-    void onProbe(int member, ProbeResult result);
 
     /** A member has reported in its handshake that this one was removed. */
     void onRemoved(int reporter);

@@ -105,7 +105,9 @@ final class ReplicaStatus {
                 host.flushesTotal(),
                 directory.members().index(),
                 members(node.connectedMembers(), nowNs),
-                users.status());
+                users.status(),
+                raft.isBlank(),
+                raft.electionObstacle());
     }
 
     /**

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId the same on all members; empty while this node does not know it
  * @param membershipIndex of the newest membership change, committed or not; 0 if there is none
  * @param firstIndex 0 in a log that has never had an entry; one above {@code lastIndex} if all are trimmed
+ * @param isBlank whether this member has no data or lost some, and no leader has brought it up to date yet
+ * @param electionObstacle how blank members prevent an election; empty if they do not
  */
 public record NodeStatus(
         String version,
@@ -40,7 +42,9 @@ public record NodeStatus(
         long flushesTotal,
         long membershipIndex,
         List<Member> members,
-        UsersFile users) {
+        UsersFile users,
+        boolean isBlank,
+        String electionObstacle) {
     /** {@link #leaderContactMs} of a node that has never heard of a leader. */
     public static final long NEVER = -1;
     /** A value that only a leader knows, or that is unknown now. */

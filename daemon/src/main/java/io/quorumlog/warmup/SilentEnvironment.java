@@ -138,6 +138,9 @@ public interface SilentEnvironment extends ReplicaHost, ReplicaListener {
     default void onUsersDiffer(final int member) {}
 
     @Override
+    default void onElectionBlocked(final String report) {}
+
+    @Override
     default void onRequestsEnded(final String report) {}
 
     @Override

@@ -252,14 +252,15 @@ class MetricsTextTest {
                 6,
                 77,
                 all,
-                NodeStatus.UsersFile.NONE);
+                NodeStatus.UsersFile.NONE,
+                false,
+                "");
         final long[] errors = new long[ErrorCounts.CODES.size()];
         errors[ErrorCounts.CODES.indexOf("UNCERTAIN")] = 3;
         final Histogram.Copy[] acknowledgements =
                 IntStream.range(0, members).mapToObj(MetricsTextTest::times).toArray(Histogram.Copy[]::new);
         final ReplicaFigures replica = new ReplicaFigures(
                 status,
-                false,
                 true,
                 new long[TrimCause.values().length],
                 2,

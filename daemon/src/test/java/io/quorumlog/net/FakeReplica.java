@@ -7,16 +7,13 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.Retained;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.session.FakeLog;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -26,7 +23,6 @@ import org.agrona.DirectBuffer;
  * noted. The loop's thread, but for {@link #events}.
  */
 final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
-    final List<ProbeResult> probes = new CopyOnWriteArrayList<>();
     static final long TERM = 7;
 
     /** {@code blank 2} (only if it is), {@code up 2}, {@code down 2}, and each message. */
@@ -220,18 +216,12 @@ final class FakeReplica extends FakeLog implements ReplicaPort, Flusher {
 
     @Override
     public ReplicaFigures figures() {
-        return new ReplicaFigures(
-                null, blank, true, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null, null, null);
+        return new ReplicaFigures(null, true, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null, null, null);
     }
 
     @Override
     public PeerDirectory directory() {
         return directory;
-    }
-
-    @Override
-    public void onProbe(final int member, final ProbeResult result) {
-        probes.add(result);
     }
 
     @Override

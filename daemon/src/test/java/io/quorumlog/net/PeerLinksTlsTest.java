@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.net.io.TlsSettings;
-import io.quorumlog.raft.ProbeResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** All that holds for links between members, by TLS between nodes, and plain where a test's own socket speaks. */
 @Tag("faults")
@@ -41,24 +38,6 @@ final class PeerLinksTlsTest extends PeerLinksTest {
             try (Socket plain = server.accept()) {
                 assertNotEquals(tlsHandshakeRecord, plain.getInputStream().read());
             }
-        }
-    }
-
-    /** An overloaded member ends a handshake at its own timeout. An empty node that took that for an empty address would bootstrap. */
-    @ParameterizedTest
-    @CsvSource({"0, NO_CLUSTER", "1200, UNANSWERED"})
-    void handshakeThatIsClosedLateCountsAsUnanswered(final long openMs, final ProbeResult expected) throws Exception {
-        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-            server.setSoTimeout((int) TestNode.PATIENCE.toMillis());
-            final TestNode node = closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", server.getLocalPort())));
-            try (Socket first = server.accept()) {
-                assertEquals(0x16, first.getInputStream().read());
-                Thread.sleep(openMs);
-            }
-            server.accept().close();
-
-            // The first two results are those before the attempt and at its start.
-            assertEquals(expected, node.replica.probes.get(2));
         }
     }
 

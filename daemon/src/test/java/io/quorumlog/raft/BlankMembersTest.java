@@ -52,10 +52,12 @@ class BlankMembersTest {
             final CoreFixture fixture = blankAmongBlankPuppets();
             fixture.timeout(1);
             fixture.receive(1, preVoteReply(2, 0, 1, true));
+            fixture.receive(1, preVoteReply(3, 0, 1, true));
             fixture.flush(1);
             fixture.dropAll();
 
             fixture.receive(1, blankVoteReply(2, 1));
+            fixture.receive(1, blankVoteReply(3, 1));
             assertEquals(RoleKind.LEADER, fixture.role(1));
             assertTrue(fixture.isSilent(1));
             assertTrue(fixture.core(1).isBlank());
@@ -82,18 +84,36 @@ class BlankMembersTest {
                     fixture.sent(1, 2));
         }
 
-        /** The mistake: two found the cluster, one of them dies, and the third, a moment late, can't be brought up to date. */
+        /** The mistake: two wiped members start a second cluster while the one with the log is down. */
         @Test
-        void founderWaitsAWhileForAllMembers() {
-            final CoreFixture fixture =
-                    CoreFixture.down(3).blankPuppet(2).blankPuppet(3).wipe(1).start(1);
+        void founderWaitsForEveryMember() {
+            final CoreFixture fixture = blankAmongBlankPuppets();
             fixture.cut(1, 3);
-            fixture.timeout(1);
+
+            fixture.advance(1000 * ELECTION_TIMEOUT_MS);
+            fixture.fire(1);
             assertEquals(RoleKind.FOLLOWER, fixture.role(1));
 
-            fixture.advance(5 * ELECTION_TIMEOUT_MS);
-            fixture.fire(1);
+            fixture.heal(1, 3);
+            fixture.timeout(1);
             assertEquals(RoleKind.PRE_CANDIDATE, fixture.role(1));
+        }
+
+        /** The mistake: the same, beside a connection that is dead, but not yet closed. */
+        @Test
+        void founderNeedsTheVoteOfEveryMember() {
+            final CoreFixture fixture = blankAmongBlankPuppets();
+            fixture.timeout(1);
+
+            fixture.receive(1, preVoteReply(2, 0, 1, true));
+            assertEquals(RoleKind.PRE_CANDIDATE, fixture.role(1));
+            fixture.receive(1, preVoteReply(3, 0, 1, true));
+            fixture.flush(1);
+
+            fixture.receive(1, blankVoteReply(2, 1));
+            assertEquals(RoleKind.CANDIDATE, fixture.role(1));
+            fixture.receive(1, blankVoteReply(3, 1));
+            assertEquals(RoleKind.LEADER, fixture.role(1));
         }
 
         /** The mistake: the same, with the help of one that knows better. */

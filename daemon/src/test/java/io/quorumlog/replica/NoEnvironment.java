@@ -145,6 +145,11 @@ public record NoEnvironment(
     }
 
     @Override
+    public void onElectionBlocked(final String report) {
+        notices.add(report);
+    }
+
+    @Override
     public void onUsersDiffer(final int member) {
         notices.add("USERS " + member);
     }

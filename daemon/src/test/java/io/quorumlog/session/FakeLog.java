@@ -227,6 +227,11 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public String electionObstacle() {
+        return "";
+    }
+
+    @Override
     public String commitObstacle() {
         return "";
     }
@@ -486,7 +491,9 @@ public class FakeLog implements Consensus, LogView, Admin {
                 11,
                 0,
                 members.stream().map(this::member).toList(),
-                NodeStatus.UsersFile.NONE);
+                NodeStatus.UsersFile.NONE,
+                false,
+                "");
     }
 
     private NodeStatus.Member member(final int id) {

@@ -30,6 +30,8 @@ class StatusReportTest {
             users_file:
             users_differ_from:
             tzdb_version:%s
+            blank:no
+            election_blocked_by:
             """.formatted(ZoneRulesProvider.getVersions("Europe/Berlin").lastKey());
     private static final String LOG = """
             # Log

@@ -111,10 +111,10 @@ class CompactionModeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"OFF,3", "AUTO,3", "ON,3", "AUTO,2"})
-    void initialModeAppliesOnlyAtBootstrap(final Compaction initial, final int present) {
+    @CsvSource({"OFF", "AUTO", "ON"})
+    void initialModeAppliesOnlyAtBootstrap(final Compaction initial) {
         List.copyOf(cluster.members).forEach(each -> wipe(each, initial));
-        cluster.connect(cluster.members.subList(0, present));
+        cluster.connect(cluster.members);
         assertTrue(cluster.leader(cluster.members).ask(FILLER).startsWith(":"));
         cluster.heal();
         assertMode(initial);

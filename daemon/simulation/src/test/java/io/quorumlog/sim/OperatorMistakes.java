@@ -1,7 +1,6 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.raft.Membership;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.warmup.FakeAddresses;
 import java.util.List;
@@ -14,7 +13,6 @@ final class OperatorMistakes {
     private static final int SPARE = 4;
     private static final int OTHER_SPARE = 5;
     private static final int LOG_FILES = 4;
-    /** Twice as long as an empty node waits for unreachable members. */
     private static final int WAIT_TIMEOUTS = 10;
 
     private final Simulation simulation;
@@ -37,9 +35,10 @@ final class OperatorMistakes {
             simulation.await("an append is not answered", client::isAnswered);
         }
         final SimNode follower = simulation.node(leader.id() % NODES.founders().size() + 1);
-        switch (random.below(3)) {
+        switch (random.below(4)) {
             case 0 -> addLearnerWithSmallDisk(leader);
             case 1 -> wipeOntoSmallDisk(follower);
+            case 2 -> wipeFollowersWithoutLeader(leader);
             default -> startSparesWithoutJoin(follower);
         }
     }
@@ -74,23 +73,24 @@ final class OperatorMistakes {
         }
     }
 
-    /**
-     * The spares list each other and one member, so they are a majority of their own. The member hangs, then refuses
-     * them, and then stops. The simulated network has no probes, so this reports what {@code PeerLink} would.
-     */
-    private void startSparesWithoutJoin(final SimNode member) {
-        final List<SimNode> spares = List.of(simulation.node(SPARE), simulation.node(OTHER_SPARE));
-        member.pause();
-        spares.forEach(spare -> spare.startWithoutJoin(Membership.of(member.id(), SPARE, OTHER_SPARE)));
-        probe(spares, member, ProbeResult.UNANSWERED);
-        member.resume();
-        probe(spares, member, ProbeResult.HAS_CLUSTER);
-        simulation.faults().takeAway(member.id());
-        probe(spares, member, ProbeResult.NO_CLUSTER);
+    /** The leader has the only log, and is down. The others are a majority, but must wait for it. */
+    private void wipeFollowersWithoutLeader(final SimNode leader) {
+        final List<SimNode> followers = NODES.founders().stream()
+                .filter(id -> id != leader.id())
+                .map(simulation::node)
+                .toList();
+        simulation.faults().takeAway(leader.id());
+        followers.forEach(SimNode::wipeWithoutJoin);
+        passTimeouts();
     }
 
-    private void probe(final List<SimNode> spares, final SimNode member, final ProbeResult result) {
-        spares.forEach(spare -> spare.onProbe(member.id(), result));
+    /** The spares list each other and one member, so they are a majority of their own. That member refuses them, and then stops. */
+    private void startSparesWithoutJoin(final SimNode member) {
+        for (final int spare : List.of(SPARE, OTHER_SPARE)) {
+            simulation.node(spare).startWithoutJoin(Membership.of(member.id(), SPARE, OTHER_SPARE));
+        }
+        passTimeouts();
+        simulation.faults().takeAway(member.id());
         passTimeouts();
     }
 

@@ -43,7 +43,7 @@ final class SimClusterSetting {
         }
     }
 
-    /** The founders' setting may stay only while the blank founders are too few to bootstrap a second cluster. */
+    /** The founders' setting may stay only while one of them has data. Otherwise they would bootstrap a second cluster. */
     void onDataLost() {
         if (!simulation.plan().membership.changes()) {
             return;
@@ -52,7 +52,7 @@ final class SimClusterSetting {
                 .filter(each ->
                         each == id || simulation.invariants().member(each).isBlank())
                 .count();
-        if (membership.isJoining() || 2 * blank >= founders.size() || random.percent(30)) {
+        if (membership.isJoining() || blank == founders.size() || random.percent(30)) {
             join(simulation.members());
         } else if (simulation.invariants().memberships().committed().isChanged()) {
             simulation.reached(Outcome.BLANK_WITH_STALE_SETTING);

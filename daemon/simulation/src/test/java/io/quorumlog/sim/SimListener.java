@@ -85,6 +85,11 @@ record SimListener(Simulation simulation, SimNode node) implements ReplicaListen
     }
 
     @Override
+    public void onElectionBlocked(final String report) {
+        node.trace(report, 0, null);
+    }
+
+    @Override
     public void onUsersDiffer(final int member) {
         throw new AssertionError("no member has users");
     }

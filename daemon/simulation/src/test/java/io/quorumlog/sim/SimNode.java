@@ -20,7 +20,6 @@ import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.MemberSettings;
@@ -300,6 +299,14 @@ final class SimNode implements ReplicaHost {
         lacksJoin = true;
         clusterSetting.set(cluster);
         start();
+    }
+
+    /** Loses its disk, and keeps the settings of a founder. */
+    void wipeWithoutJoin() {
+        final Membership cluster = clusterSetting.membership();
+        wipe();
+        lacksJoin = true;
+        clusterSetting.set(cluster);
     }
 
     /** Its machine is down until everything is healed. */
@@ -653,11 +660,6 @@ final class SimNode implements ReplicaHost {
             clocks.onConnection(other, up);
             replica.onPeerConnection(other, up);
         }
-    }
-
-    void onProbe(final int other, final ProbeResult result) {
-        trace("gets the probe result " + result + " for", other, null);
-        peerInput(() -> replica.onProbe(other, result));
     }
 
     /** Another node's handshake says that this one was removed. */
@@ -1041,7 +1043,7 @@ final class SimNode implements ReplicaHost {
         trace("is " + role + " in term " + term + ": " + reason, leaderId, null);
         progressNs = leaderId != 0 || wasLeader ? simulation.queue().nowNs() : progressNs;
         wasLeader = role == RoleKind.LEADER;
-        if (lacksJoin && role != RoleKind.FOLLOWER) {
+        if (lacksJoin && role != RoleKind.FOLLOWER && log().lastIndex() == 0) {
             throw new BrokenInvariant("NoSecondCluster", "the empty node " + id + " campaigns to bootstrap a cluster");
         }
         if (role != RoleKind.LEADER && hasStagedBatch()) {

@@ -146,10 +146,10 @@ final class Member {
         return request.flag("mblank") && request.number("mlastLogIndex") == 0;
     }
 
-    /** Whether these votes and its own suffice: a majority of the voters, or all if it is blank and has a log. */
+    /** Whether these votes and its own suffice: a majority of the voters, or all if it is blank. */
     boolean winsWith(final Set<Integer> granted) {
         final IntPredicate agrees = voter -> voter == id || granted.contains(voter);
-        return state.blank() && log.lastIndex() > 0 ? membership.areAllVoters(agrees) : membership.isMajority(agrees);
+        return state.blank() ? membership.areAllVoters(agrees) : membership.isMajority(agrees);
     }
 
     // Messages.

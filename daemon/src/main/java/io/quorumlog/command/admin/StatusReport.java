@@ -150,6 +150,8 @@ final class StatusReport {
                         .map(String::valueOf)
                         .collect(Collectors.joining(",")));
         key("tzdb_version").append(ZoneData.version());
+        key("blank").append(status.isBlank() ? "yes" : "no");
+        key("election_blocked_by").append(status.electionObstacle());
     }
 
     private void log() {

@@ -17,7 +17,6 @@ import io.quorumlog.net.io.PeekedChannel;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsHandshaker;
 import io.quorumlog.net.io.Transport;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.replica.MemberSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +25,6 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -55,8 +53,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private final KeepAlive keepAlive = new KeepAlive();
     private PeerLink link;
     private Stage stage;
-    /** What the remote end of an outgoing connection has shown so far. */
-    private ProbeResult probe = ProbeResult.NO_CLUSTER;
     /** Whether the peer has been sent this member's cluster ID, which may become known only later. */
     private boolean hasNamedCluster;
     /** Upper half of the cluster ID that the peer reported. Both halves are 0 until it reports one. */
@@ -316,16 +312,9 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         read();
     }
 
-    /** Whether the peer's handshake had a cluster ID, which proves that the peer has a log. */
-    boolean hasReportedCluster() {
-        return (theirClusterHigh | theirClusterLow) != 0;
-    }
-
     private void onConnected() {
         link.onConnected(nowNs - dialedNs);
         connectedNs = nowNs;
-        probe = ProbeResult.UNANSWERED;
-        links.replica().onProbe(link.id(), probe);
         if (link.dialsTls()) {
             stage = Stage.TLS_HANDSHAKE;
             deadlineNs = nowNs + 2 * NetLimits.PEER_TLS_HANDSHAKE_NS; // the handshaker times out first
@@ -354,7 +343,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             // A peer that is starting or overloaded has bound its port but does not answer. That is no reason for
             // plaintext.
             if (!result.isTimeout() && isPrompt()) {
-                probe = ProbeResult.NO_CLUSTER;
                 link.onTlsFailed();
             }
             close(result.failure());
@@ -464,7 +452,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         theirId = handshake.from();
         theirIncarnation = handshake.incarnation();
         if (isDialed) {
-            probe = PeerHandshake.hasCluster(handshake) ? ProbeResult.HAS_CLUSTER : ProbeResult.NO_CLUSTER;
             check(handshake);
             sendKeepAlive(nowNs);
             becomeUp();
@@ -590,13 +577,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     @Override
     public void onFailure(final Exception reason) {
-        // A proxy without a server also closes the connection. But a node that does so after TLS may have removed this
-        // one.
-        if (probe == ProbeResult.UNANSWERED
-                && isPrompt()
-                && (!isEncrypted() || reason instanceof SSLHandshakeException)) {
-            probe = ProbeResult.NO_CLUSTER;
-        }
         if (isDialed && stage != Stage.UP && reason instanceof SSLException && isPrompt()) {
             // With TLS 1.3, the server rejects a certificate only after the client considers the handshake complete.
             link.onTlsFailed();
@@ -614,7 +594,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         close(reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage());
     }
 
-    /** A refusal, or a proxy without a server, ends a handshake at once. A later end may be the timeout of a member with data. */
+    /** A refusal ends a handshake at once. A later end may be the timeout of an overloaded member. */
     private boolean isPrompt() {
         return links.nowNs() - connectedNs < PROMPT_REFUSAL_NS;
     }
@@ -629,7 +609,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         if (wasUp) {
             link.onDown(this, reason, links.nowNs());
         } else if (isDialed) {
-            link.onAttemptFailed(reason, probe, links.nowNs());
+            link.onAttemptFailed(reason, links.nowNs());
         } else {
             links.onUnidentifiedClosed(this, reason);
         }

@@ -6,7 +6,6 @@ import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsMode;
-import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.status.Endpoint;
 import java.io.IOException;
@@ -46,7 +45,6 @@ public final class PeerLink {
      */
     private final LogRateLimiter reasons = new LogRateLimiter(2, TimeUnit.SECONDS.toNanos(30));
 
-    private final LogRateLimiter bootstrapDelays = new LogRateLimiter(2, TimeUnit.MINUTES.toNanos(1));
     private final OversizedEntryLogger sizes;
     private final SettingsMismatchLogger settings;
     /** Attempts try these in turn. Empty if no address is known. */
@@ -84,7 +82,6 @@ public final class PeerLink {
         attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
         this.sizes = new OversizedEntryLogger(id, own.maxEntryBytes());
         this.settings = new SettingsMismatchLogger(id, own);
-        links.replica().onProbe(id, ProbeResult.UNANSWERED);
     }
 
     int id() {
@@ -129,7 +126,7 @@ public final class PeerLink {
 
     /** Once members change, both sides dial, because either may not know the other yet. The lower ID goes first. */
     private long dialDelayNs() {
-        // A node without data does not bootstrap before it has probed.
+        // A node without data probes sooner, because only a refusal tells it that its settings are wrong.
         final boolean canWait = isProbing() && links.peerHandshake().isClusterKnown();
         return isFirstDialer() ? 0 : canWait ? NetLimits.PROBE_PAUSE_NS : NetLimits.SECOND_DIALER_DELAY_NS;
     }
@@ -219,7 +216,7 @@ public final class PeerLink {
 
     private void dial(final InetAddress[] addresses, final long nowNs) {
         if (addresses == null) {
-            onAttemptFailed(target.lookup().failure(), ProbeResult.NO_CLUSTER, nowNs);
+            onAttemptFailed(target.lookup().failure(), nowNs);
             return;
         }
         // A name may resolve to several machines or address families. Successive attempts rotate through them.
@@ -244,25 +241,12 @@ public final class PeerLink {
             } else if (channel != null) {
                 Sockets.closeQuietly(channel);
             }
-            onAttemptFailed(String.valueOf(e.getMessage()), ProbeResult.NO_CLUSTER, nowNs);
+            onAttemptFailed(String.valueOf(e.getMessage()), nowNs);
         }
     }
 
-    void onAttemptFailed(final String reason, final ProbeResult result, final long nowNs) {
+    void onAttemptFailed(final String reason, final long nowNs) {
         attempt = null;
-        links.replica().onProbe(id, result);
-        if (result != ProbeResult.NO_CLUSTER
-                && links.replica().term() == 0
-                && !links.replica().directory().isDynamic()
-                && bootstrapDelays.permits(nowNs)) {
-            LOG.info(
-                    "peer={} bootstrap=blocked address={} reason=\"{}\"",
-                    id,
-                    target.address(),
-                    result == ProbeResult.HAS_CLUSTER
-                            ? "the node there belongs to a cluster, so this empty node does not start another"
-                            : "the node there does not answer the handshake, and may belong to a cluster");
-        }
         if (isProbing()) {
             nextAttemptNs = nowNs + dialDelayNs();
             // Nothing else would tell an old member that the cluster was recreated from a survivor.
@@ -321,10 +305,6 @@ public final class PeerLink {
         final MemberSettings theirs = connection.theirSettings();
 
         links.replica().onPeerGreeting(id, theirs);
-        if (connection.hasReportedCluster()) {
-            // A restored member calls itself blank, just as an empty one does.
-            links.replica().onProbe(id, ProbeResult.HAS_CLUSTER);
-        }
         links.replica().onPeerConnection(id, true);
     }
 

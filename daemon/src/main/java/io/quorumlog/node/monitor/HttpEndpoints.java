@@ -57,7 +57,7 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
 
     Reply ready(final Figures stats) {
         final NodeStatus status = stats.replica().status();
-        if (stats.replica().isBlank()) {
+        if (status.isBlank()) {
             return Reply.text(UNAVAILABLE, "blank: being brought up to date");
         }
         final boolean hasLeader = status.leaderId() != 0

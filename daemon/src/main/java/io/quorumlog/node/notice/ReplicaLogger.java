@@ -90,6 +90,11 @@ public record ReplicaLogger(
     }
 
     @Override
+    public void onElectionBlocked(final String report) {
+        LOG.info(report);
+    }
+
+    @Override
     public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
         roundTrips.onFarMember(member, roundTripNs, fittingTimeoutNs);
     }

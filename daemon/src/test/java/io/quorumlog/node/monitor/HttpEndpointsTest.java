@@ -81,24 +81,12 @@ class HttpEndpointsTest {
                 0,
                 0,
                 List.of(new NodeStatus.Member(1, "", "", "learner", true, 0, 0, 0, 0, false, 0, "")),
-                NodeStatus.UsersFile.NONE);
+                NodeStatus.UsersFile.NONE,
+                isBlank,
+                "");
         final Figures figures = new Figures(
                 new ReplicaFigures(
-                        status,
-                        isBlank,
-                        isCaughtUp,
-                        new long[0],
-                        0,
-                        new long[0],
-                        0,
-                        0,
-                        0,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null),
+                        status, isCaughtUp, new long[0], 0, new long[0], 0, 0, 0, null, null, null, null, null, null),
                 null,
                 0);
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -95,6 +96,38 @@ final class BlankMemberIT {
         cluster.append("after");
         assertEquals(List.of("known to the leader and the one that is wiped", "after"), payloads());
         untilTrue("the wiped node to be brought up to date", () -> count(wiped, IS_BLANK_NO_MORE) > ended);
+    }
+
+    @Test
+    void twoWipedMembersWaitForTheOneWithTheLog() {
+        final int leader = cluster.startAll();
+        cluster.append("before");
+        cluster.killAll();
+        final List<Integer> wiped =
+                Stream.of(1, 2, 3).filter(id -> id != leader).toList();
+        wiped.forEach(cluster::wipe);
+
+        cluster.withShortElectionTimeout();
+        wiped.forEach(cluster::start);
+
+        final String waits = "this node has no data, and a new cluster starts only when all its members are connected,"
+                + " but member " + leader + " is not";
+        for (final int id : wiped) {
+            cluster.awaitOutput(id, "bootstrap=blocked reason=\"" + waits);
+            try (RespClient client = cluster.client(id)) {
+                for (final String request : List.of("APPENDIF 0 second", "XADD orders * n 1")) {
+                    final String reply =
+                            client.call((Object[]) request.split(" ", -1)).toString();
+                    assertTrue(reply.contains("NOLEADER " + waits), reply);
+                }
+            }
+            assertEquals(waits, cluster.status(id).get("election_blocked_by"));
+            assertEquals("yes", cluster.status(id).get("blank"));
+        }
+
+        cluster.start(leader);
+        cluster.append("after");
+        assertEquals(List.of("before", "after"), payloads());
     }
 
     /** The leader has to send it entries that nobody may append any more. */

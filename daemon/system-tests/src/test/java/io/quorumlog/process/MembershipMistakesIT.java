@@ -162,7 +162,7 @@ final class MembershipMistakesIT {
         ProcessCluster.pass(OPPORTUNITY);
         for (final int id : ids) {
             assertEquals(0, cluster.figure(id, "term"));
-            cluster.awaitOutput(id, "peer=1 bootstrap=blocked");
+            cluster.awaitOutput(id, "all its members are connected, but member 1 is not");
         }
     }
 

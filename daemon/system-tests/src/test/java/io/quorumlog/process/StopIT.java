@@ -270,6 +270,7 @@ final class StopIT {
     private void assertWorksAndStops(final NodeProcess node) {
         ProcessCluster.untilTrue("the node to answer", () -> !cluster.status(1).isEmpty());
         cluster.start(2);
+        cluster.start(3);
         cluster.awaitLeader();
         assertTrue(cluster.append("x") > 0);
         assertEquals(0, node.terminate());

@@ -84,6 +84,7 @@ public final class Invariants {
             new FirstEntryRaisesOldLog(committed),
             new OnlyCommandsRaiseFurther(committed),
             new BlankVotesAreInquired(founders.stream().map(this::member).toArray(ObservedMember[]::new)),
+            new BootstrapIsUnanimous(founders),
             new BlanknessEndsWhole(committed),
             new TimestampsNeverDecrease(),
             new StampsAreNotAhead(),
