@@ -44,9 +44,13 @@ final class NodeProbe implements AutoCloseable {
         return query(Requests.LAST) instanceof Reply.Number;
     }
 
-    /** A refusal counts as a response. */
-    boolean responds() {
-        return query(Requests.PING) != null || refusal.isPresent();
+    /** Whether the node responds, and is not blank as far as it shows. A refusal counts as a response. */
+    boolean isReady() {
+        Reply reply = query(Requests.STATUS);
+        if (reply instanceof Reply.Bulk bulk) {
+            return !"yes".equals(StatusText.values(bulk.text()).get("blank"));
+        }
+        return reply != null || refusal.isPresent();
     }
 
     /** Returns the fields of STATUS; none if the node does not answer. */

@@ -23,6 +23,7 @@ final class StartupWatch implements AutoCloseable {
 
     private record Node(int id, OsProcess process, NodeProbe probe) {}
 
+    private final Topology topology;
     private final DataDirectory data;
     private final Terminal terminal;
     private final List<Node> nodes;
@@ -34,6 +35,7 @@ final class StartupWatch implements AutoCloseable {
             DataDirectory data,
             Environment environment,
             Terminal terminal) {
+        this.topology = topology;
         this.data = data;
         this.terminal = terminal;
         this.nodes = processes.entrySet().stream()
@@ -44,7 +46,7 @@ final class StartupWatch implements AutoCloseable {
 
     /**
      * Waits for a leader that has committed, and then for all nodes that are not paused, since clients get the
-     * addresses of all. Returns the leader's ID, or nothing if a node has exited.
+     * addresses of all. None may still be blank, or the first failure that the user tries would stop the cluster. Returns the leader's ID, or nothing if a node has exited.
      */
     OptionalInt awaitLeader() throws InterruptedException {
         OptionalInt leader = OptionalInt.empty();
@@ -60,10 +62,7 @@ final class StartupWatch implements AutoCloseable {
             }
             if (leader.isEmpty()) {
                 failIfAllRefuse();
-            } else if (nodes.stream()
-                    .allMatch(node -> node.process().isPaused()
-                            || data.isRemoved(node.id())
-                            || node.probe().responds())) {
+            } else if (firstUnready().isEmpty()) {
                 return leader;
             }
             Thread.sleep(POLL_MS);
@@ -72,7 +71,22 @@ final class StartupWatch implements AutoCloseable {
             throw CommandException.failure(
                     "no leader within " + TIMEOUT_S + " s; see data/node-*/node.log and scripts/cluster status");
         }
+        Optional<Node> unready = firstUnready();
+        if (unready.isPresent()) {
+            int id = unready.get().id();
+            throw CommandException.failure("node " + id + " is still starting or copying the log after " + TIMEOUT_S
+                    + " s; run scripts/cluster start again to keep waiting, or see " + data.log(id));
+        }
         return leader;
+    }
+
+    /** A node whose addition was interrupted stays blank until {@code add} runs again. */
+    private Optional<Node> firstUnready() {
+        return nodes.stream()
+                .filter(node -> !node.process().isPaused() && !data.isRemoved(node.id()))
+                .filter(node ->
+                        node.id() != topology.joiningId() && !node.probe().isReady())
+                .findFirst();
     }
 
     /** Waits until the only watched node responds, and briefly until it knows a leader. Returns false if it exits. */
