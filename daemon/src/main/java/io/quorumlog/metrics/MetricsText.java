@@ -286,7 +286,7 @@ public final class MetricsText {
         final List<GroupLags.WaitingGroup> groups = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.WaitingGroup group : all.groups()) {
-            bytes += escaped(group.stream() + group.name() + group.key()).getBytes(StandardCharsets.UTF_8).length;
+            bytes += escaped(group.stream() + group.name() + group.messageId()).getBytes(StandardCharsets.UTF_8).length;
             if (bytes <= WAITING_LABEL_BYTES) {
                 groups.add(group);
             }
@@ -299,7 +299,7 @@ public final class MetricsText {
         groups.removeIf(group -> group.keyMessages() == 0);
         metric("group_key_waiting_messages", GAUGE, "Leader: of the key that holds up this group.");
         groups.forEach(group -> sample(
-                labels(group.stream(), group.name()) + ",key=\"" + escaped(group.key()) + "\"", group.keyMessages()));
+                labels(group.stream(), group.name()) + ",message_id=\"" + escaped(group.messageId()) + "\"", group.keyMessages()));
         pauses(all.pauses());
     }
 

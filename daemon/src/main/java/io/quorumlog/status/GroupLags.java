@@ -29,9 +29,9 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
 
     public record PausedGroup(String stream, String name, long sinceMs) {}
 
-    /** The key is that which holds the group up, if {@code keyMessages} wait for it; that number is otherwise 0. */
+    /** The ID is that of the first message of the key that holds the group up, if {@code keyMessages} wait for it; that number is otherwise 0. */
     public record WaitingGroup(
-            String stream, String name, long messages, String key, long keyMessages, boolean isHeldUp) {}
+            String stream, String name, long messages, String messageId, long keyMessages, boolean isHeldUp) {}
 
     public static final int MAX_WAITING_LISTED = 10;
 

@@ -124,14 +124,14 @@ class MetricsTextTest {
                         12,
                         1,
                         List.of(
-                                new GroupLags.WaitingGroup("s", "g", 7, "a\"b", 6, true),
+                                new GroupLags.WaitingGroup("s", "g", 7, "5-0", 6, true),
                                 new GroupLags.WaitingGroup("s", "h", 5, "", 0, false)),
                         new GroupLags.Pauses(2, List.of(new GroupLags.PausedGroup("s", "p", 7500)))));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
         assertEquals("70", samples.get("quorumlog_groups"));
         assertEquals("5", samples.get("quorumlog_group_waiting_messages{stream=\"s\",group=\"h\"}"));
-        assertEquals("6", samples.get("quorumlog_group_key_waiting_messages{stream=\"s\",group=\"g\",key=\"a\\\"b\"}"));
+        assertEquals("6", samples.get("quorumlog_group_key_waiting_messages{stream=\"s\",group=\"g\",message_id=\"5-0\"}"));
         assertEquals("2", samples.get("quorumlog_stream_overdue_seconds{stream=\"later\"}"));
         assertEquals("900", samples.get("quorumlog_groups_lag_messages"));
         assertEquals("80", samples.get("quorumlog_groups_pending_messages"));
