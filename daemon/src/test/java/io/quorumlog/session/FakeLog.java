@@ -550,9 +550,10 @@ public class FakeLog implements Consensus, LogView, Admin {
         return Math.min(index, commitIndex + 1);
     }
 
+    /** Every fresh read is confirmed at once. The others are tested with a real replica. */
     @Override
     public long requestFreshRead() {
-        return NOT_LEADER;
+        return freshRead();
     }
 
     @Override
@@ -577,7 +578,7 @@ public class FakeLog implements Consensus, LogView, Admin {
 
     @Override
     public long freshRead() {
-        return 0;
+        return 1;
     }
 
     @Override
