@@ -1,6 +1,6 @@
-# A three-node cluster. Connect to redis://localhost:6500, or to port 6501 or 6502. The web console is at
-# http://localhost:6580; set CONSOLE_PORT to use another port. To start without the console, run
-# `docker compose up node1 node2 node3`.
+# A three-node cluster. Connect to redis://localhost:6500, or to port 6501 or 6502. The web console prints its address with
+# its access key, and `docker compose logs console` shows it again. Set CONSOLE_PORT to use another port than 6580, and
+# QUORUMLOG_CONSOLE_KEY to keep one key. To start without the console, run `docker compose up node1 node2 node3`.
 
 x-node: &node
   # Each service has its own tag: Compose builds them in parallel, and builds of one tag can collide. They share all layers.
@@ -61,9 +61,12 @@ services:
     pull_policy: build
     restart: unless-stopped
     stop_grace_period: 2s
-    command: ["--servers", "node1:6500,node2:6501,node3:6502", "web", "--host", "0.0.0.0"]
+    # The port is the same inside and outside, so that the printed address works on the host.
+    command: ["--servers", "node1:6500,node2:6501,node3:6502", "web", "--host", "0.0.0.0", "--port", "${CONSOLE_PORT:-6580}"]
+    environment:
+      - QUORUMLOG_CONSOLE_KEY
     ports:
-      - "127.0.0.1:${CONSOLE_PORT:-6580}:6580"
+      - "127.0.0.1:${CONSOLE_PORT:-6580}:${CONSOLE_PORT:-6580}"
 
 volumes:
   node1:
