@@ -1,5 +1,5 @@
 # Three members, each on its own machine and volume. See docs/operate/kubernetes.md.
-# Before you apply this file, set the image name and the volume size, and decide on retention.
+# Before you apply this file, create the secret quorumlog-tls, set the image name and the volume size, and decide on retention.
 apiVersion: v1
 kind: Service
 metadata:
@@ -20,7 +20,7 @@ spec:
     - name: http
       port: 7500
 ---
-# The address for stream applications: redis://quorumlog-streams:6379
+# The address for stream applications: rediss://quorumlog-streams:6379
 apiVersion: v1
 kind: Service
 metadata:
@@ -35,7 +35,7 @@ spec:
       port: 6379
       targetPort: client
 ---
-# A drain evicts one member at a time, and waits until the previous one is ready again.
+# Kubernetes evicts a member, for a drain or a rollout, only while all other members are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -63,6 +63,11 @@ spec:
     start: 1
   # A lone member never becomes ready, so an ordered start would never reach the second pod.
   podManagementPolicy: Parallel
+  # RollingUpdate ignores the disruption budget, and would stop a member while another is down. Evict the pods instead.
+  updateStrategy:
+    type: OnDelete
+    # This clears the default of an existing StatefulSet, which Kubernetes refuses beside OnDelete.
+    rollingUpdate: null
   selector:
     matchLabels:
       app.kubernetes.io/name: quorumlog
@@ -91,6 +96,16 @@ spec:
                 1=quorumlog-1.quorumlog.$(POD_NAMESPACE).svc:5500:6500,\
                 2=quorumlog-2.quorumlog.$(POD_NAMESPACE).svc:5500:6500,\
                 3=quorumlog-3.quorumlog.$(POD_NAMESPACE).svc:5500:6500"
+            - name: QUORUMLOG_TLS_CA
+              value: /tls/ca.crt
+            - name: QUORUMLOG_TLS_CERT
+              value: /tls/quorumlog-$(QUORUMLOG_NODE_ID).quorumlog.$(POD_NAMESPACE).svc.crt
+            - name: QUORUMLOG_TLS_KEY
+              value: /tls/quorumlog-$(QUORUMLOG_NODE_ID).quorumlog.$(POD_NAMESPACE).svc.key
+            - name: QUORUMLOG_TLS_CLIENTS
+              value: only
+            - name: QUORUMLOG_TLS_PEERS
+              value: only
           ports:
             - name: peer
               containerPort: 5500
@@ -129,6 +144,13 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: tls
+              mountPath: /tls
+              readOnly: true
+      volumes:
+        - name: tls
+          secret:
+            secretName: quorumlog-tls
       securityContext:
         runAsNonRoot: true
         # The user defined in the image.

@@ -1,10 +1,10 @@
 #!/bin/sh
-# container.sh ROOT JAVA PROGRAM DATA USER:GROUP GROUPS COMMAND...: runs a command in a file system as the image's: read-only
-# but for /data, with Java and the program where the image has them, and the rest from this machine. In a mount namespace of
-# its own only.
+# container.sh ROOT JAVA PROGRAM DATA SECRET USER:GROUP GROUPS COMMAND...: runs a command in a file system as the image's:
+# read-only but for /data, with Java and the program where the image has them, the secret in /tls, and the rest from this
+# machine. In a mount namespace of its own only.
 set -eu
-root=$1 java=$2 program=$3 data=$4 user=$5 groups=$6
-shift 6
+root=$1 java=$2 program=$3 data=$4 secret=$5 user=$6 groups=$7
+shift 7
 
 mount -t tmpfs -o mode=755 container "$root"
 for place in /*; do
@@ -26,6 +26,7 @@ bind() {
 bind "$java" /opt/java/openjdk
 bind "$program" /opt/quorumlog
 bind "$data" /data
+bind "$secret" /tls
 mkdir "$root/tmp"
 mount -o remount,ro "$root"
 # shellcheck disable=SC2016 # The inner shell expands it.

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetUpdateStrategy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,13 +94,28 @@ class ManifestTest {
                         .getIntVal());
     }
 
+    /** The other strategy deletes pods without asking the budget, even while another member is down. */
+    @Test
+    void aChangedManifestStopsNoMemberByItself() {
+        assertEquals(new StatefulSetUpdateStrategy(null, "OnDelete"), members.getUpdateStrategy());
+    }
+
+    @Test
+    void bothPortsRequireTls() {
+        for (final Pod pod : Pod.all(manifest, "logs")) {
+            assertEquals("only", pod.environment().get("QUORUMLOG_TLS_CLIENTS"));
+            assertEquals("only", pod.environment().get("QUORUMLOG_TLS_PEERS"));
+            assertNull(pod.environment().get("QUORUMLOG_ANONYMOUS"));
+        }
+    }
+
     @Test
     void eachMemberHasADiskOfItsOwnWhereTheNodeWrites() {
         final String data =
                 members.getVolumeClaimTemplates().get(0).getMetadata().getName();
 
         assertEquals(
-                Map.of(Image.read().environment().get("QUORUMLOG_DATA_DIR"), data),
+                Map.of(Image.read().environment().get("QUORUMLOG_DATA_DIR"), data, "/tls", "tls"),
                 container.getVolumeMounts().stream()
                         .collect(Collectors.toMap(VolumeMount::getMountPath, VolumeMount::getName)));
     }

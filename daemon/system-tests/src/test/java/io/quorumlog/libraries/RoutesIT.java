@@ -94,7 +94,7 @@ final class RoutesIT extends Scenarios {
 
     @Test
     void thePageListsTheMembersOfTheComposeFileAndTheManifest() throws IOException {
-        final List<String> lists = Pattern.compile("(?:QUORUMLOG_SERVERS|value): (\\S+)")
+        final List<String> lists = Pattern.compile("(?:QUORUMLOG_SERVERS|QUORUMLOG_SERVERS\\s+value): (\\S+)")
                 .matcher(read("docs/develop/connecting.md"))
                 .results()
                 .map(match -> match.group(1))

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.backup.Chain;
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.kubernetes.Image;
 import io.quorumlog.processes.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -305,7 +306,9 @@ class BackupIT {
                 .replace("/opt/quorumlog/quorumlog-client.jar", System.getProperty("quorumlog.client.jar"))
                 .replaceAll(":5500\\b", ":" + cluster.peerPort(1))
                 .replaceAll(":6500\\b", ":" + cluster.clientPort(1));
-        ToolRun.run(cluster, new ProcessBuilder("sh", "-ec", script), id + "\n").expect(0, "1, with 1 messages");
+        final ProcessBuilder pod = new ProcessBuilder("sh", "-ec", script);
+        pod.environment().put("QUORUMLOG_BIND", Image.read().environment().get("QUORUMLOG_BIND"));
+        ToolRun.run(cluster, pod, id + "\n").expect(0, "1, with 1 messages");
         startAsVoters(cluster.setting("join", true));
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
             assertEquals("2-0", client.call("XADD", "s", "IFLAST", 1, 2, "f", "v"));

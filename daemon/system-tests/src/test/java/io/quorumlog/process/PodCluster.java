@@ -5,8 +5,10 @@ import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.quorumlog.kubernetes.Manifest;
 import io.quorumlog.kubernetes.Pod;
+import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,15 +22,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 
 /**
  * The pods of {@code docs/kubernetes/quorumlog.yaml}, as far as this machine can play them: each runs the image's own
  * command with the manifest's environment, as its user, on a read-only file system, with its own name, address and
- * disk.
+ * disk. The certificates are made by the commands of the manual.
  */
 final class PodCluster extends NetworkCluster {
     private static final String NAMESPACE = "default";
     private static final Path CONTAINER = Path.of("src/test/resources/process/container.sh");
+    private static final String FROM_FILE = "--from-file=";
     private static final int DISK_MIB = 256;
     /** Of the image. */
     private static final String PATH =
@@ -42,6 +48,7 @@ final class PodCluster extends NetworkCluster {
             manifest.only(StatefulSet.class).getSpec().getTemplate().getSpec();
     private final List<Pod> pods = Pod.all(manifest, NAMESPACE);
     private final HttpClient http = HttpClient.newHttpClient();
+    private SSLContext withCertificate;
 
     PodCluster() {
         super(Pod.all(Manifest.read(), NAMESPACE).size(), true);
@@ -51,6 +58,11 @@ final class PodCluster extends NetworkCluster {
     public void open() throws IOException {
         super.open();
         tellNames();
+        Version.copyToday(directory());
+        Kubectl.run(directory(), "create secret generic quorumlog-tls", this::storeSecret);
+        final Path made = directory().resolve("certificates");
+        withCertificate =
+                new TlsFiles(made.resolve("client.crt"), made.resolve("client.key"), made.resolve("ca.crt")).context();
         final String group = spec.getSecurityContext().getFsGroup().toString();
         for (int id = 1; id <= size(); id++) {
             final String disk =
@@ -59,6 +71,44 @@ final class PodCluster extends NetworkCluster {
             Commands.check("chgrp", "-R", group, disk);
             Commands.check("chmod", "-R", "g+rwXs", disk);
         }
+    }
+
+    private Optional<String> storeSecret(final String call) throws IOException {
+        final List<String> words = List.of(call.split(" "));
+        if (call.startsWith("create secret generic ")) {
+            final Path secret = Files.createDirectory(directory().resolve("secret-" + words.get(3)));
+            for (final String word : words) {
+                if (word.startsWith(FROM_FILE)) {
+                    final Path file = directory().resolve(word.substring(FROM_FILE.length()));
+                    Files.write(secret.resolve(file.getFileName()), Files.readAllBytes(file));
+                }
+            }
+            Commands.check("chmod", "-R", "a+rX", secret.toString());
+        }
+        return Optional.of("");
+    }
+
+    /** The files of the secret that the pods mount. */
+    Path secret() {
+        return directory()
+                .resolve("secret-" + spec.getVolumes().get(0).getSecret().getSecretName());
+    }
+
+    @Override
+    public RespClient client(final int id) {
+        return new RespClient(host(id), clientPort(id), withCertificate);
+    }
+
+    /** Whether Kubernetes would evict a pod now: the budget must cover it and all others that are not ready. */
+    boolean mayEvict(final int id) {
+        final long unavailable = IntStream.rangeClosed(1, size())
+                .filter(each -> each == id || !isReady(each))
+                .count();
+        return unavailable
+                <= manifest.only(PodDisruptionBudget.class)
+                        .getSpec()
+                        .getMaxUnavailable()
+                        .getIntVal();
     }
 
     /** The pod is deleted and comes back on another machine, with another address and its own disk; its exit status. */
@@ -108,6 +158,7 @@ final class PodCluster extends NetworkCluster {
                 environment.get("JAVA_HOME"),
                 program.toString(),
                 dataDir(id).toString(),
+                secret().toString(),
                 user.getRunAsUser() + ":" + user.getRunAsGroup(),
                 user.getFsGroup().toString()));
         command.addAll(pods.get(id - 1).command());

@@ -43,12 +43,30 @@ final class Runbook {
         BLOCK.matcher(section.group(1)).results().forEach(block -> blocks.add(block.group(1)));
     }
 
+    /** The only block of a page in {@code docs/operate} that contains a text. */
+    static String blockWith(final String page, final String text) throws IOException {
+        final List<String> found = BLOCK.matcher(
+                        Files.readString(Version.ROOT.resolve("docs/operate").resolve(page))
+                                .replaceAll("(?ms)^ *```yaml\n.*?```$", ""))
+                .results()
+                .map(block -> block.group(1).replaceAll("(?m)^ +", ""))
+                .filter(block -> block.contains(text))
+                .toList();
+        assertEquals(1, found.size(), text);
+        return found.get(0);
+    }
+
+    /** The setting that a variable stands for, given the variable's name without its prefix. */
+    static String settingName(final String variable) {
+        return variable.toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
     /** Gives these machines the settings of the next block, from their next start on. Each keeps its own ID. */
     Runbook configure(final int... ids) {
         for (final String line : next()) {
             final Matcher setting = SETTING.matcher(line);
             assertTrue(setting.matches(), line);
-            final String name = setting.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
+            final String name = settingName(setting.group(1));
             if (name.equals("node-id")) {
                 assertEquals(Integer.toString(ids[0]), setting.group(2));
                 continue;
@@ -109,14 +127,22 @@ final class Runbook {
     }
 
     private List<String> next() {
-        final String block = ADDRESS.matcher(blocks.remove()).replaceAll(address -> {
+        return withAddresses(cluster, blocks.remove())
+                .lines()
+                .map(String::strip)
+                .toList();
+    }
+
+    /** Replaces the manual's addresses with those of a cluster. */
+    static String withAddresses(final ChangingCluster cluster, final String text) {
+        final String block = ADDRESS.matcher(text).replaceAll(address -> {
             final int id = Integer.parseInt(address.group(1));
             return cluster.host(id)
                     + (address.group(2) == null ? "" : ":" + cluster.peerPort(id))
                     + (address.group(3) == null ? "" : ":" + cluster.clientPort(id));
         });
         assertFalse(block.contains("10.0."), block);
-        return block.lines().map(String::strip).toList();
+        return block;
     }
 
     private String run(final String commands, final String input, final int attempts) throws IOException {
