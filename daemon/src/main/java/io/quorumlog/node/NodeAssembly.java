@@ -105,7 +105,6 @@ final class NodeAssembly {
                                 new EntrySizeLogger(config.maxEntryBytes()),
                                 new RoundTripLogger(config.electionTimeoutMs()),
                                 new AuditLogger(),
-                                new ClientWarningLogger(),
                                 new ClientWarningLogger())),
                 trace,
                 SystemNanoClock.INSTANCE.nanoTime());

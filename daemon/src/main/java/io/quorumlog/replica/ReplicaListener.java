@@ -62,8 +62,7 @@ public interface ReplicaListener {
 
     // Clients.
 
-    /** A client has made a mistake that it may not notice. */
-    void onClientWarning(String text);
+    
 
     /** A connected member has had other users than this one for a minute. */
     void onUsersDiffer(int member);

@@ -131,8 +131,6 @@ public interface SilentEnvironment extends ReplicaHost, ReplicaListener {
     @Override
     default void onGroupWarning(final String report) {}
 
-    @Override
-    default void onClientWarning(final String text) {}
 
     @Override
     default void onUsersDiffer(final int member) {}

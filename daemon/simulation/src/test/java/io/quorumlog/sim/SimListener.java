@@ -74,8 +74,6 @@ record SimListener(Simulation simulation, SimNode node) implements ReplicaListen
     @Override
     public void onGroupWarning(final String report) {}
 
-    @Override
-    public void onClientWarning(final String text) {}
 
     @Override
     public void onRequestsEnded(final String report) {

@@ -19,7 +19,6 @@ public record ReplicaLogger(
         EntrySizeLogger sizes,
         RoundTripLogger roundTrips,
         AuditLogger audit,
-        ClientWarningLogger clientWarnings,
         ClientWarningLogger endedRequests)
         implements ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogger.class);
@@ -40,10 +39,6 @@ public record ReplicaLogger(
         LOG.warn(report);
     }
 
-    @Override
-    public void onClientWarning(final String text) {
-        clientWarnings.onWarning(SystemNanoClock.INSTANCE.nanoTime(), text);
-    }
 
     @Override
     public void onRetentionWarning(final String text) {
