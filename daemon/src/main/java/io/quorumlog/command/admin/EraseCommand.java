@@ -12,7 +12,7 @@ import io.quorumlog.request.Route;
 import io.quorumlog.request.Subcommands;
 import org.jspecify.annotations.Nullable;
 
-/** ERASE CHECK, CLOSE and TRIM. Each is safe to repeat. */
+/** ERASE CHECK, CLOSE, TRIM and REMNANTS. Each is safe to repeat. */
 public final class EraseCommand implements ConnectionHandler {
     private String step = "";
     private long index;
@@ -25,24 +25,35 @@ public final class EraseCommand implements ConnectionHandler {
         arguments.skip();
         isDryRun = step.equals("CHECK") && arguments.accept(Keyword.DRYRUN);
         arguments.require(
-                arguments.hasNext() ? step.equals("CLOSE") || step.equals("TRIM") : step.equals("CHECK"),
-                "ERR syntax error, expected CHECK [DRYRUN], CLOSE index or TRIM index; the CLI's erase sends these");
+                arguments.hasNext()
+                        ? step.equals("CLOSE") || step.equals("TRIM")
+                        : step.equals("CHECK") || step.equals("REMNANTS"),
+                "ERR syntax error, expected CHECK [DRYRUN], CLOSE index, TRIM index or REMNANTS; the CLI's erase sends these");
         index = arguments.hasNext() ? arguments.number("index", 1, Long.MAX_VALUE) : Long.MAX_VALUE;
     }
 
     @Override
     public Route route(final Request request) {
-        return step.equals("CLOSE") ? Route.LOCAL : Route.LEADER;
+        return isLocal() ? Route.LOCAL : Route.LEADER;
+    }
+
+    private boolean isLocal() {
+        return step.equals("CLOSE") || step.equals("REMNANTS");
     }
 
     @Override
     public boolean prefetch(final Request request, final CommandContext context) {
-        obstacle = step.equals("CLOSE") ? null : context.admin().erasureObstacle(index);
+        obstacle = isLocal() ? null : context.admin().erasureObstacle(index);
         return true;
     }
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
+        if (step.equals("REMNANTS")) {
+            final RemnantsReply reply = new RemnantsReply(context);
+            reply.resume();
+            return result.outcome(context.continueWith(reply));
+        }
         if (step.equals("CLOSE")) {
             return result.integer(
                     context.proposer().staged().isOpen() ? 0 : context.admin().closeFileOf(index));

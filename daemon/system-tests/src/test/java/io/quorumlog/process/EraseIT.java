@@ -46,6 +46,7 @@ class EraseIT {
             assertEquals(1L, client.call("XDEL", "s", client.call("XADD", "s", "*", "card", SECRET)));
             cluster.awaitAllFollow();
             assertEquals(3, membersWithSecret());
+            final Path damaged = Files.createDirectory(cluster.dataDir(other).resolve("damaged-1"));
             final long first = cluster.figure(other, "first_index");
             final CompletableFuture<ToolRun> erase = CompletableFuture.supplyAsync(() -> erase());
             long added = 0;
@@ -57,8 +58,10 @@ class EraseIT {
             for (; !erase.isDone(); added++) {
                 assertTrue(client.call("XADD", "s", "*", "f", "v") instanceof String);
             }
-            erase.get().expect(0, "not erased: backups, damaged-N directories");
+            erase.get().expect(1, "member " + other + " keeps " + damaged + ", so salvage");
             assertEquals(0, membersWithSecret());
+            Files.delete(damaged);
+            erase().expect(0, "not erased: backups, the disks of removed members");
             assertEquals(MESSAGES + added, client.call("XLEN", "s"));
         }
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What erase does and says, with two scripted members whose logs end at index 10. */
@@ -30,6 +31,7 @@ class EraseTest {
             leader.peer().ofCluster(CLUSTER).withId(2).follows(leader).withStatus(UNTRIMMED);
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final AtomicInteger trims = new AtomicInteger();
+    private volatile String followersRemnants = "*0\r\n";
 
     @BeforeEach
     void script() {
@@ -41,6 +43,7 @@ class EraseTest {
                     case "SCAN 0 MATCH * COUNT 1000" -> session.reply("*2\r\n" + FakeNode.bulk("0") + "*0\r\n");
                     case "ERASE CHECK DRYRUN", "ERASE CHECK" -> session.reply(":10\r\n");
                     case "ERASE CLOSE 10" -> session.reply(node.equals(leader) ? ":11\r\n" : ":14\r\n");
+                    case "ERASE REMNANTS" -> session.reply(node.equals(leader) ? "*0\r\n" : followersRemnants);
                     case "ERASE TRIM 14" -> {
                         // The follower keeps the last entry for one more round.
                         leader.withStatus("first_stored_index:11", "first_index:14");
@@ -73,7 +76,7 @@ class EraseTest {
         final String said = output.toString(UTF_8);
         assertEquals(status, actual, said);
         assertTrue(Arrays.stream(texts).allMatch(said::contains), said);
-        assertEquals(status == 0 ? 2 : 0, trims.get());
+        assertEquals(said.contains("nothing was erased") ? 0 : 2, trims.get());
         return said;
     }
 
@@ -82,6 +85,26 @@ class EraseTest {
         final String said =
                 expect("erase --yes", 0, "deleted before index 11", "continue from index 14", "backup --full");
         assertFalse(said.contains("is a full one"), said);
+    }
+
+    @Test
+    void failsWhileAMemberKeepsDamagedFiles() {
+        followersRemnants = "*2\r\n" + FakeNode.bulk("/data/damaged-1") + FakeNode.bulk("/data/damaged-2");
+
+        final String said = expect(
+                "erase --yes",
+                1,
+                "member 2 keeps /data/damaged-1, /data/damaged-2, so salvage",
+                "continue from index 14");
+        assertFalse(said.contains("member 1"), said);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ERR syntax error, it runs an earlier release", "ERR no listing, ERR no listing"})
+    void failsIfAMemberCannotListItsDamagedFiles(final String error, final String cause) {
+        followersRemnants = "-" + error + "\r\n";
+
+        expect("erase --yes", 1, "member 2 can't list its damaged-N directories (" + cause + ")");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,8 @@ final class EraseCommand {
 
     private String delay = "";
     private final Set<Integer> awaited = new HashSet<>();
+    /** What each member may still hold beside its log, with the remedy. */
+    private final List<String> remnants = new ArrayList<>();
 
     /** @param patience how long it waits without progress */
     EraseCommand(
@@ -87,9 +90,13 @@ final class EraseCommand {
         output.line("a READ ... ALL that gets TRIMMED can continue from index " + firstIndex
                 + "; messages before it that it had not read are only in their streams");
         output.line(
-                "not erased: backups, damaged-N directories, the disks of removed members, and dead letters, which are messages of their own");
+                "not erased: backups, the disks of removed members, and dead letters, which are messages of their own");
         outcomes.ifPresent(text -> output.line("not erased: " + text));
         output.line("run backup --full now, and then delete the older chains, which may keep the deleted messages");
+        if (!remnants.isEmpty()) {
+            throw new CommandFailure(
+                    "the deleted messages may remain outside the log files: " + String.join("; ", remnants));
+        }
     }
 
     private Optional<String> keptOutcomes() {
@@ -187,6 +194,7 @@ final class EraseCommand {
     private boolean step(final Map<Integer, Long> stored) {
         String absence = "";
         boolean isDone = true;
+        remnants.clear();
         try {
             for (final Member member : client.members()) {
                 try (NodeConnection node = open(member)) {
@@ -220,6 +228,7 @@ final class EraseCommand {
             stored.put(id, Math.min(first, lastIndex + 1));
         }
         if (first > lastIndex) {
+            remnantsOf(id, node).ifPresent(remnants::add);
             return true;
         }
         trimIndex = Math.max(trimIndex, ask(node, "CLOSE " + lastIndex, REPLY_NS));
@@ -228,12 +237,35 @@ final class EraseCommand {
         return false;
     }
 
-    /** An error that a failover can cause is an {@link IOException}. */
-    private static long ask(final NodeConnection node, final String arguments, final long timeoutNs)
+    /** They are only reported, because they may be the only copy of other data. */
+    private static Optional<String> remnantsOf(final int id, final NodeConnection node) throws IOException {
+        final Reply reply = call(node, "REMNANTS", REPLY_NS);
+        if (reply instanceof Reply.Failure failure) {
+            final String cause =
+                    failure.text().startsWith("ERR syntax error") ? "it runs an earlier release" : failure.text();
+            return Optional.of("member " + id + " can't list its damaged-N directories (" + cause
+                    + "), so look for them in its data directory, and delete them");
+        }
+        final String paths = StreamReplies.array(reply, 0).stream()
+                .map(path -> escaped(StreamReplies.bytes(path)))
+                .collect(Collectors.joining(", "));
+        return paths.isEmpty()
+                ? Optional.empty()
+                : Optional.of("member " + id + " keeps " + paths
+                        + ", so salvage what you still need from there, delete the rest, and run erase again");
+    }
+
+    private static Reply call(final NodeConnection node, final String arguments, final long timeoutNs)
             throws IOException {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         node.send(Requests.of(("ERASE " + arguments).split(" ")), deadlineNs);
-        final Reply reply = node.receive(deadlineNs);
+        return node.receive(deadlineNs);
+    }
+
+    /** An error that a failover can cause is an {@link IOException}. */
+    private static long ask(final NodeConnection node, final String arguments, final long timeoutNs)
+            throws IOException {
+        final Reply reply = call(node, arguments, timeoutNs);
         if (reply instanceof Reply.Failure failure) {
             if (Set.of("NOTLEADER", "NOLEADER", "UNCERTAIN").contains(failure.code())) {
                 throw new IOException(failure.text());
