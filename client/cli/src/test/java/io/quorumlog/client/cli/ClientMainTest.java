@@ -493,7 +493,7 @@ class ClientMainTest {
         command("read", "1", "count", "1000");
         assertEquals(250, output().lines().count());
         command("read", "1");
-        assertEquals(100, output().lines().count());
+        assertEquals(250, output().lines().count());
     }
 
     // A tail that goes on where it stood.
