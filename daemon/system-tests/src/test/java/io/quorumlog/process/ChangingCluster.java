@@ -82,8 +82,4 @@ final class ChangingCluster extends ProcessCluster {
     void awaitRemoved(final int id) {
         assertEquals(0, node(id).awaitExit(), node(id)::output);
     }
-
-    void awaitOutput(final int id, final String text) {
-        untilTrue("node " + id + " to log " + text, () -> node(id).output().contains(text));
-    }
 }

@@ -560,6 +560,10 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         return leader.get();
     }
 
+    void awaitOutput(final int id, final String text) {
+        untilTrue("node " + id + " to log " + text, () -> node(id).output().contains(text));
+    }
+
     /** Waits until a node has committed up to an index. */
     public void awaitCommit(final int id, final long index) {
         await("node " + id + " to commit " + index)
