@@ -103,11 +103,11 @@ final class NodeCalls implements AutoCloseable {
     }
 
     /** Runs all commands on the leader, each at most once. */
-    List<Reply> allOnce(List<byte[]> frames) {
+    List<Reply> allOnce(List<byte[]> frames, long blockNs) {
         List<Reply> replies = new ArrayList<>();
         while (replies.size() < frames.size()) {
             try {
-                leaderOnce(frames.subList(replies.size(), frames.size()), 0)
+                leaderOnce(frames.subList(replies.size(), frames.size()), blockNs)
                         .forEach(reply -> replies.add(certain(reply)));
             } catch (UnavailableException | AccessException e) {
                 if (replies.isEmpty() || e instanceof HistoryChangedException) {
@@ -209,8 +209,8 @@ final class NodeCalls implements AutoCloseable {
     }
 
     /** The same for a command that is sent again only if a node has refused it. */
-    Reply anyOnce(final byte[] frame, final long blockNs) {
-        return any(frame, 1, blockNs, Kind.ONCE);
+    Reply anyOnce(final byte[] frame) {
+        return any(frame, 1, 0, Kind.ONCE);
     }
 
     /**

@@ -527,7 +527,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * Sends an arbitrary command, except for APPEND, APPENDIF and TAIL, which have their own methods. Commands that
      * change the state of a connection are not sent, and return an error reply.
      *
-     * <p>The command goes to the leader if it is known, and otherwise to any node. The client follows NOTLEADER
+     * <p>A change goes to the leader. So does any other command if the leader is known. The client follows NOTLEADER
      * redirects and retries after NOLEADER. A command that changes nothing is also repeated if a connection breaks, or
      * if the reply takes longer than about a second. Any other command runs at most once. The time of a BLOCK option is
      * added to that second and to the timeout, and BLOCK 0 waits indefinitely.
@@ -551,9 +551,12 @@ public final class QuorumLogClient implements AutoCloseable {
         if (ReadOnlyCommands.includes(arguments)) {
             return calls().any(frame, blockNs);
         }
-        return name(arguments).equals("XADD")
-                ? calls().leaderOnce(List.of(frame), 0).get(0)
-                : calls().anyOnce(frame, blockNs);
+        // A node without a leader holds a change, whose outcome would be needlessly unknown at the timeout.
+        return switch (name(arguments)) {
+            case "CLIENT", "ERASE" -> calls().anyOnce(frame); // They act on the node that gets them.
+            case "XADD" -> calls().leaderOnce(List.of(frame), 0).get(0);
+            default -> calls().allOnce(List.of(frame), blockNs).get(0);
+        };
     }
 
     /**
@@ -595,7 +598,7 @@ public final class QuorumLogClient implements AutoCloseable {
         List<byte[]> frames = commands.stream().map(Requests::of).toList();
         return commands.stream().allMatch(ReadOnlyCommands::includes)
                 ? calls().anyPipelined(frames)
-                : calls().allOnce(frames);
+                : calls().allOnce(frames, 0);
     }
 
     private static void checkPipeline(List<byte[][]> commands) {

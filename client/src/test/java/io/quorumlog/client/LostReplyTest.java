@@ -66,10 +66,10 @@ final class LostReplyTest extends WriterFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void refusedChangeIsRetried(final boolean namesLeader) {
-        once(
-                "DEL",
-                (words, session) ->
-                        session.reply(namesLeader ? "-NOTLEADER 2 " + b.address() + "\r\n" : "-NOLEADER none\r\n"));
+        once("DEL", (words, session) -> {
+            a.follows(b.leads());
+            session.reply(namesLeader ? "-NOTLEADER 2 " + b.address() + "\r\n" : "-NOLEADER none\r\n");
+        });
         b.script((words, session) -> {
             if (words.contains("DEL")) {
                 session.reply(":1\r\n");
@@ -78,6 +78,18 @@ final class LostReplyTest extends WriterFixture {
         });
 
         assertEquals(new Reply.Number(1), client().command("DEL", "s"));
+    }
+
+    @Test
+    void changeIsNotSentInAnOutage() {
+        a.knowsNoLeader();
+        b.knowsNoLeader();
+
+        assertThrows(
+                UnavailableException.class,
+                () -> build(builder().timeout(SHORT)).command("DEL", "s"));
+
+        assertEquals(0, timesSent("DEL s"));
     }
 
     @Test
