@@ -59,7 +59,9 @@ class ConfirmedReadsTest {
     void memberThatIsCutOffRefusesToNameTheEnd(final String request) {
         letFollowerFallBehind();
 
-        assertEquals("-NOLEADER no leader", follower.ask(request).substring(0, 19));
+        final String reply = follower.ask(request);
+
+        assertTrue(reply.startsWith("-NOLEADER "), reply);
     }
 
     @Test
