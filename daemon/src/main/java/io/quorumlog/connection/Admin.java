@@ -1,15 +1,13 @@
 package io.quorumlog.connection;
 
 import io.quorumlog.auth.AuditKind;
+import io.quorumlog.log.PathListing;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** What the administrative commands change and report. No call blocks or fails. */
@@ -51,8 +49,8 @@ public interface Admin {
     boolean erase(long index);
 
     /** Starts to list the paths beside the log that may hold messages, and that no erasure deletes. */
-    default Future<List<String>> findRemnants() {
-        return CompletableFuture.completedFuture(List.of());
+    default PathListing findRemnants() {
+        return PathListing.EMPTY;
     }
 
     /**

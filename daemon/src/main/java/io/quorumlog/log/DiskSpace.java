@@ -1,9 +1,5 @@
 package io.quorumlog.log;
 
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-
 /** The state of the disk that holds the log. No method blocks, so values may be up to one second old. */
 public interface DiskSpace {
     /** Total size of the file system. */
@@ -26,8 +22,8 @@ public interface DiskSpace {
     boolean isUsingReserve();
 
     /** Starts to list the paths beside the log that may hold messages, and that no trim deletes. */
-    default Future<List<String>> findRemnants() {
-        return CompletableFuture.completedFuture(List.of());
+    default PathListing findRemnants() {
+        return PathListing.EMPTY;
     }
 
     /** Lets the log use its reserve from now on, because commands can free space. */

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.AuditKind;
 import io.quorumlog.connection.Admin;
+import io.quorumlog.log.PathListing;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.membership.MembershipChanges;
@@ -13,8 +14,6 @@ import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
-import java.util.List;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +77,7 @@ record ReplicaAdmin(
     }
 
     @Override
-    public Future<List<String>> findRemnants() {
+    public PathListing findRemnants() {
         return environment.host().diskSpace().findRemnants();
     }
 

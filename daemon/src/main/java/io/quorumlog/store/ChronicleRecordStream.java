@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.PathListing;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
@@ -12,8 +13,6 @@ import io.quorumlog.platform.MemoryLimit;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.store.os.IoErrors;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Future;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -188,7 +187,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     @Override
-    public Future<List<String>> findRemnants() {
+    public PathListing findRemnants() {
         return Remnants.find(directory);
     }
 

@@ -1,13 +1,14 @@
 package io.quorumlog.store;
 
+import io.quorumlog.log.PathListing;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,19 +22,21 @@ public final class Remnants {
     private Remnants() {}
 
     /** Lists their absolute paths on another thread. */
-    static Future<List<String>> find(final Path directory) {
-        final FutureTask<List<String>> listing = new FutureTask<>(() -> list(directory));
-        final Thread thread = new Thread(listing, "remnants");
+    static PathListing find(final Path directory) {
+        final AtomicReference<PathListing.Result> result = new AtomicReference<>();
+        final Thread thread = new Thread(() -> result.set(list(directory)), "remnants");
         thread.setDaemon(true);
         thread.start();
-        return listing;
+        return result::get;
     }
 
-    private static List<String> list(final Path directory) throws IOException {
+    private static PathListing.Result list(final Path directory) {
         final List<String> found = new ArrayList<>();
         try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory.toAbsolutePath(), GLOB)) {
             paths.forEach(path -> found.add(path.toString()));
+        } catch (final IOException | DirectoryIteratorException e) {
+            return new PathListing.Result(List.of(), e.toString());
         }
-        return found.stream().sorted().toList();
+        return new PathListing.Result(found.stream().sorted().toList(), null);
     }
 }

@@ -1,7 +1,9 @@
 package io.quorumlog.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.quorumlog.log.PathListing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +16,7 @@ class RemnantsTest {
     @Test
     void runningLogListsWhatMayHoldMessagesBesideIt(@TempDir final Path directory) throws Exception {
         try (TrimmedLog log = new TrimmedLog(directory)) {
-            assertEquals(List.of(), log.opened.disk().findRemnants().get());
+            assertEquals(List.of(), await(log.opened.disk().findRemnants()));
 
             final List<Path> remnants = List.of(
                     Files.createDirectory(directory.resolve("damaged-1")),
@@ -24,7 +26,17 @@ class RemnantsTest {
 
             assertEquals(
                     remnants.stream().map(Path::toString).toList(),
-                    log.opened.disk().findRemnants().get());
+                    await(log.opened.disk().findRemnants()));
         }
+    }
+
+    private static List<String> await(final PathListing listing) throws InterruptedException {
+        PathListing.Result result = listing.poll();
+        while (result == null) {
+            Thread.sleep(1);
+            result = listing.poll();
+        }
+        assertNull(result.failure());
+        return result.paths();
     }
 }

@@ -2,10 +2,9 @@ package io.quorumlog.command.admin;
 
 import io.quorumlog.connection.ActiveCommand;
 import io.quorumlog.connection.CommandContext;
+import io.quorumlog.log.PathListing;
 import io.quorumlog.request.Wait;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,7 +17,7 @@ final class RemnantsReply implements ActiveCommand {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final CommandContext context;
-    private final Future<List<String>> listing;
+    private final PathListing listing;
     private boolean isOver;
 
     RemnantsReply(final CommandContext context) {
@@ -28,15 +27,16 @@ final class RemnantsReply implements ActiveCommand {
 
     @Override
     public void resume() {
-        if (!listing.isDone()) {
+        final PathListing.Result result = listing.poll();
+        if (result == null) {
             return;
         }
-        try {
-            final List<String> paths = listing.get().stream().limit(MAX_PATHS).toList();
+        if (result.failure() == null) {
+            final List<String> paths = result.paths().stream().limit(MAX_PATHS).toList();
             context.replies().arrayHeader(paths.size());
             paths.forEach(context.replies()::bulk);
-        } catch (final ExecutionException | InterruptedException e) {
-            context.replies().error("ERR the data directory can't be listed: " + e.getMessage());
+        } else {
+            context.replies().error("ERR the data directory can't be listed: " + result.failure());
         }
         isOver = true;
     }
