@@ -11,21 +11,26 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ElectionObstacle {
-    /**
-     * The election timeouts in which an ordinary election ends. A follower also needs them to learn, from the replies to
-     * its pre-vote, that another follower is no longer blank.
-     */
+    /** The election timeouts in which an ordinary election ends. */
     private static final int ELECTION_TIMEOUTS = 3;
 
     private final Raft raft;
+    /** By slot, when a member last said whether it is blank, in a handshake or a vote reply. */
+    private final long[] reportedNs = new long[MemberSlots.CAPACITY];
+
     private long connectionChangedNs;
 
     ElectionObstacle(final Raft raft) {
         this.raft = raft;
     }
 
-    void onConnection() {
+    void onConnection(final int slot) {
         connectionChangedNs = raft.nowNs();
+        onReport(slot);
+    }
+
+    void onReport(final int slot) {
+        reportedNs[slot] = raft.nowNs();
     }
 
     /** Returns a clause for errors, {@code STATUS} and the node's log; empty if no blank member is in the way. */
@@ -59,8 +64,11 @@ final class ElectionObstacle {
         return slot == raft.selfSlot() || raft.connections().isUp(slot);
     }
 
+    /** Followers exchange no messages while they have a leader, which may have readmitted a member since its report. */
     private boolean isBlank(final int slot) {
-        return slot == raft.selfSlot() ? raft.isBlank() : raft.blankState().isOtherBlank(slot);
+        return slot == raft.selfSlot()
+                ? raft.isBlank()
+                : raft.blankState().isOtherBlank(slot) && reportedNs[slot] > raft.lastLeaderContactNs();
     }
 
     private List<String> voters(final IntPredicate isWanted) {

@@ -168,7 +168,10 @@ public final class Raft {
         }
         switch (message.kind()) {
             case MessageKind.VOTE_REQUEST -> votePolicy.onVoteRequest(slot, (VoteRequest) message);
-            case MessageKind.VOTE_REPLY -> votePolicy.onVoteReply(slot, (VoteReply) message);
+            case MessageKind.VOTE_REPLY -> {
+                electionObstacle.onReport(slot);
+                votePolicy.onVoteReply(slot, (VoteReply) message);
+            }
             case MessageKind.APPEND_ENTRIES -> followerOf(from).onAppendEntries(from, (AppendEntries) message);
             case MessageKind.START_LOG -> followerOf(from).onStartLog(from, (StartLog) message);
             case MessageKind.APPEND_REPLY -> {
@@ -229,7 +232,7 @@ public final class Raft {
         final int slot = slotFor(member);
         connections.set(slot, up);
         electionTimer.onConnection(slot);
-        electionObstacle.onConnection();
+        electionObstacle.onConnection(slot);
         role.onConnection(slot, up);
         if (!up) {
             votePolicy.onDisconnected();

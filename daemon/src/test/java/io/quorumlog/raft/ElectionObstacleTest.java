@@ -50,6 +50,17 @@ class ElectionObstacleTest {
     }
 
     @Test
+    void followerThatHearsNobodyBlamesNobody() {
+        final CoreFixture fixture = CoreFixture.blankCluster(3);
+        fixture.elect(1);
+
+        fixture.isolate(2);
+        fixture.run(10 * ELECTION_TIMEOUT_MS);
+
+        assertEquals("", fixture.core(2).electionObstacle());
+    }
+
+    @Test
     void outageWithoutABlankMemberIsNotExplained() {
         final CoreFixture fixture = CoreFixture.cluster(3);
         fixture.elect(1);
