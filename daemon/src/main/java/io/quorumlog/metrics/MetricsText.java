@@ -299,7 +299,8 @@ public final class MetricsText {
         groups.removeIf(group -> group.keyMessages() == 0);
         metric("group_key_waiting_messages", GAUGE, "Leader: of the key that holds up this group.");
         groups.forEach(group -> sample(
-                labels(group.stream(), group.name()) + ",message_id=\"" + escaped(group.messageId()) + "\"", group.keyMessages()));
+                labels(group.stream(), group.name()) + ",message_id=\"" + escaped(group.messageId()) + "\"",
+                group.keyMessages()));
         pauses(all.pauses());
     }
 

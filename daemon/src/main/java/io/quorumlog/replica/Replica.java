@@ -519,7 +519,9 @@ public final class Replica implements ReplicaPort {
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             deadlineNs = Math.min(deadlineNs, tasks.get(i).deadlineNs(nowNs));
         }
-        return table.isBusy() || freshReads.isRequestDue(nowNs) ? nowNs : Math.min(deadlineNs, forwarding.deadlineNs(nowNs));
+        return table.isBusy() || freshReads.isRequestDue(nowNs)
+                ? nowNs
+                : Math.min(deadlineNs, forwarding.deadlineNs(nowNs));
     }
 
     // What the driver asks.

@@ -62,8 +62,6 @@ public interface ReplicaListener {
 
     // Clients.
 
-    
-
     /** A connected member has had other users than this one for a minute. */
     void onUsersDiffer(int member);
 

@@ -131,7 +131,6 @@ public interface SilentEnvironment extends ReplicaHost, ReplicaListener {
     @Override
     default void onGroupWarning(final String report) {}
 
-
     @Override
     default void onUsersDiffer(final int member) {}
 

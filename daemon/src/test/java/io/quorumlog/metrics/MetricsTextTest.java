@@ -131,7 +131,8 @@ class MetricsTextTest {
 
         assertEquals("70", samples.get("quorumlog_groups"));
         assertEquals("5", samples.get("quorumlog_group_waiting_messages{stream=\"s\",group=\"h\"}"));
-        assertEquals("6", samples.get("quorumlog_group_key_waiting_messages{stream=\"s\",group=\"g\",message_id=\"5-0\"}"));
+        assertEquals(
+                "6", samples.get("quorumlog_group_key_waiting_messages{stream=\"s\",group=\"g\",message_id=\"5-0\"}"));
         assertEquals("2", samples.get("quorumlog_stream_overdue_seconds{stream=\"later\"}"));
         assertEquals("900", samples.get("quorumlog_groups_lag_messages"));
         assertEquals("80", samples.get("quorumlog_groups_pending_messages"));

@@ -74,7 +74,6 @@ record SimListener(Simulation simulation, SimNode node) implements ReplicaListen
     @Override
     public void onGroupWarning(final String report) {}
 
-
     @Override
     public void onRequestsEnded(final String report) {
         node.trace(report, 0, null);

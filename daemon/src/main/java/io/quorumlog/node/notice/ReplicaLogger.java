@@ -39,7 +39,6 @@ public record ReplicaLogger(
         LOG.warn(report);
     }
 
-
     @Override
     public void onRetentionWarning(final String text) {
         LOG.warn(text);

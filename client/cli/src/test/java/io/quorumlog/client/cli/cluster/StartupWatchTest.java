@@ -2,8 +2,8 @@ package io.quorumlog.client.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.processes.OsProcess;
 import io.quorumlog.fake.FakeNode;
+import io.quorumlog.processes.OsProcess;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
