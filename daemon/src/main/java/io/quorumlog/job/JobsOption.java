@@ -128,8 +128,7 @@ final class JobsOption implements Handler {
             return false;
         }
         if (!exists) {
-            streams.groups().writer().createStream();
-            writer.store();
+            writer.create();
         }
         streams.policies().put(maxAgeMs);
         streams.watches().onChange();

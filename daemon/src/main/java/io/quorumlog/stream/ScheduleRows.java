@@ -35,7 +35,8 @@ public final class ScheduleRows {
     static final int KEY_LENGTH = SETTINGS_KEY_LENGTH + 3 * Long.BYTES;
     private static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
     private static final int KEYED_EFFECT_BYTES = ROW_EFFECT_BYTES + ScheduleKey.LENGTH + ScheduleKeys.EFFECT_BYTES;
-    public static final int CONFIGURE_BYTES = 2 * (ROW_EFFECT_BYTES + TableEntry.MAX_ROW_BYTES);
+    public static final int CONFIGURE_BYTES =
+            2 * (ROW_EFFECT_BYTES + TableEntry.MAX_ROW_BYTES) + SavedSchedules.SAVE_BYTES;
 
     /** A message with a key counts as this many towards the {@link #limit}. */
     public static final int KEYED_WEIGHT = 3;
@@ -240,7 +241,7 @@ public final class ScheduleRows {
             }
             number = row.buffer().getLong(row.keyOffset() + 1, LITTLE_ENDIAN);
         }
-        return false;
+        return streams.savedSchedules().isTarget(name);
     }
 
     /** Selects the stream of a row with settings, and returns whether that still exists. */
@@ -367,8 +368,10 @@ public final class ScheduleRows {
             errors = 0;
         }
         if (schedule == null) {
+            streams.savedSchedules().forget();
             return;
         }
+        streams.savedSchedules().save(schedule, keyField);
         encodeState(SETTINGS_KEY_LENGTH);
         buffer.putLong(SETTINGS_KEY_LENGTH + STATE_LENGTH, lastAtStart.ms(), LITTLE_ENDIAN);
         buffer.putLong(SETTINGS_KEY_LENGTH + STATE_LENGTH + Long.BYTES, lastAtStart.sequence(), LITTLE_ENDIAN);

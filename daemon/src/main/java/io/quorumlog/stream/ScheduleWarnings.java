@@ -79,9 +79,8 @@ public final class ScheduleWarnings {
 
     public void onEnded() {
         if (ended.allows(stream().hashCode(), nowNs)) {
-            log.accept(stream() + " was deleted or has expired, which has canceled its messages and ended its SCHEDULE."
-                    + " Messages that are added from now on do not move until you set SCHEDULE again. To cancel all messages and keep"
-                    + " the setting, use XTRIM key MAXLEN 0");
+            log.accept(stream() + " has lost its SCHEDULE, which survives FLUSHALL only from feature level 13."
+                    + " Its new messages do not move until you set SCHEDULE again");
         }
     }
 

@@ -132,12 +132,12 @@ public final class StreamOperations {
                 + 2 * PolicyRows.EFFECT_BYTES
                 + (owner == null ? 0 : JobSettingRows.PUT_BYTES)
                 + Watches.MARK_BYTES
-                + (changesSchedule ? ScheduleRows.CONFIGURE_BYTES + writer.changeBytes() : 0))) {
+                + (changesSchedule ? ScheduleRows.CONFIGURE_BYTES : 0)
+                + writer.changeBytes())) {
             return false;
         }
         if (isNew) {
-            groupWriter.createStream();
-            writer.store();
+            writer.create();
         }
         if (!next.hasIdmpOf(old)) {
             streams.idmp().configure(next.idmpSeconds(), next.idmpMaxIds());
@@ -203,12 +203,11 @@ public final class StreamOperations {
 
     public boolean createGroup(
             final DirectBuffer name, final boolean createsStream, final StreamId lastId, final long entriesRead) {
-        if (!groupWriter.reserve(GroupWriter.createBytes())) {
+        if (!groupWriter.reserve(GroupWriter.createBytes() + SavedSchedules.FORGET_BYTES)) {
             return false;
         }
         if (createsStream) {
-            groupWriter.createStream();
-            writer.store();
+            writer.create();
         }
         groupWriter.create(name, 0, name.capacity());
         groupWriter.moveTo(lastId, entriesRead);

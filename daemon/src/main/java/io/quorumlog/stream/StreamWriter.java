@@ -41,6 +41,8 @@ public final class StreamWriter {
     private final GroupWriter groups;
     private final Watches watches;
     private final IdmpRows idmp;
+    private final ScheduleRows schedules;
+    private final SavedSchedules saved;
     private final ScheduleKeys keys;
     private final JobSettingRows jobs;
     private final int maxMessageBytes;
@@ -61,7 +63,8 @@ public final class StreamWriter {
             final GroupWriter groups,
             final Watches watches,
             final IdmpRows idmp,
-            final ScheduleKeys keys,
+            final ScheduleRows schedules,
+            final SavedSchedules saved,
             final JobSettingRows jobs,
             final NativeMemory memory,
             final int maxEntryBytes) {
@@ -73,7 +76,9 @@ public final class StreamWriter {
         this.groups = groups;
         this.watches = watches;
         this.idmp = idmp;
-        this.keys = keys;
+        this.schedules = schedules;
+        this.saved = saved;
+        keys = schedules.keys();
         this.jobs = jobs;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
@@ -140,6 +145,7 @@ public final class StreamWriter {
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
                 + jobs.deleteBytes()
+                + recreateBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES);
     }
 
@@ -154,7 +160,9 @@ public final class StreamWriter {
     }
 
     public int changeBytes() {
-        return stream.maxEffectBytes() + StreamIndex.dropBytes(stream);
+        return stream.maxEffectBytes()
+                + StreamIndex.dropBytes(stream)
+                + (stream.number == 0 ? SavedSchedules.FORGET_BYTES : 0);
     }
 
     public int deleteBytes() {
@@ -165,7 +173,28 @@ public final class StreamWriter {
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
                 + jobs.deleteBytes()
+                + recreateBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES;
+    }
+
+    private int recreateBytes() {
+        return hasUnsavedSchedule() ? ScheduleRows.CONFIGURE_BYTES : 0;
+    }
+
+    private boolean hasUnsavedSchedule() {
+        return schedules.isOn() && !saved.exists();
+    }
+
+    /** Creates the stream, which ends an earlier schedule with its name. Takes the place of {@link #store}. */
+    public void create() {
+        saved.forget();
+        groups.createStream();
+        store();
+    }
+
+    void createSchedule(final Schedule schedule, final @Nullable UnsafeBuffer keyField) {
+        create();
+        schedules.configure(schedule, keyField);
     }
 
     /** Appends {@link #message()} with an ID above the last one. May create the stream. */
@@ -193,6 +222,9 @@ public final class StreamWriter {
     }
 
     private void append(final StreamId id, final int payloadLength, final boolean impliesRow) {
+        if (stream.number == 0) {
+            saved.forget();
+        }
         MessageEntry.encodeHeader(message, id.ms(), id.sequence(), stream.nameLength());
         if (impliesRow) {
             MessageEntry.setImpliesRow(message);
@@ -260,9 +292,10 @@ public final class StreamWriter {
         proposer.put(stream.buffer, stream.keyLength, stream.encodeValue());
     }
 
-    /** Deletes the stream. Takes the place of {@link #store}. */
+    /** Deletes the stream. Takes the place of {@link #store}. A schedule that is not saved stays empty, so that later messages move. */
     public void delete() {
-
+        final Schedule unsaved = hasUnsavedSchedule() ? schedules.settings() : null;
+        final UnsafeBuffer keyField = unsaved == null ? null : keys.field();
         watches.onChange();
         idmp.deleteOfStream();
         keys.setField(null);
@@ -271,6 +304,9 @@ public final class StreamWriter {
         groups.deleteGroups();
         proposer.delete(stream.buffer, stream.keyLength);
         stream.reset();
+        if (unsaved != null) {
+            createSchedule(unsaved, keyField);
+        }
     }
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */

@@ -256,17 +256,6 @@ class ScheduleTest {
         assertWarned("MAXAGE of stream 'later' is " + warning);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"DEL later", "PEXPIRE later 100", "FLUSHALL"})
-    void endOfTheSettingWithItsStreamIsLogged(final String request) {
-        member.ask(SCHEDULE, "DEL later", SCHEDULE, "XCFGSET later SCHEDULE OFF", SCHEDULE, add(1, DAY_MS));
-        member.idle(1);
-        assertEquals(List.of(), member.notices);
-        member.ask(request);
-        member.idle(3);
-        assertWarned("stream 'later' was deleted or has expired");
-    }
-
     @Test
     void pipelinesOnSeveralSchedulesStopAtTheLimit() {
         member = new SingleMember(8 << 20, TableLimits.DEFAULT.withTableBytes(156_000));
@@ -449,11 +438,11 @@ class ScheduleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"XCFGSET later SCHEDULE OFF", "DEL later", "FLUSHALL"})
+    @ValueSource(strings = {"XLEN later", "DEL later", "FLUSHALL"})
     void nothingMovesAfterTheSettingHasEnded(final String request) {
         member.ask(SCHEDULE, add(1, 1500));
         member.idle(1);
-        member.ask(request, add(2, 0));
+        member.ask(request, "XCFGSET later SCHEDULE OFF", add(2, 0));
         member.idle(2);
         assertEquals(List.of(), moved());
         assertNull(member.replica.figures().schedules());

@@ -53,6 +53,7 @@ class TableFloodTest extends QueueFixture {
             case IDEMPOTENT_ID -> this::floodIdempotentIds;
             case EXTRA_ID_SLOT -> this::floodExtraIds;
             case SCHEDULE -> () -> floodSchedule("", 430_000);
+            case SAVED_SCHEDULE, DELETED_SCHEDULE -> this::floodDeletedSchedules;
             case SCHEDULE_KEY -> () -> floodSchedule(" REPLACEBY k", 143_000);
             case KEY_FIELD -> () -> floodStreamSettings("SCHEDULE at target REPLACEBY k");
             case DELETION_MARK -> this::floodDeletionMarks;
@@ -127,6 +128,15 @@ class TableFloodTest extends QueueFixture {
         assertOthersWork();
         member.idle(105);
         assertEquals(0, member.replica.table().rows().extraIdBytes());
+    }
+
+    private void floodDeletedSchedules() {
+        for (int round = 0; round < 10; round++) {
+            assertEquals(0, askEach(200, "XCFGSET s" + round + "-# SCHEDULE at target", "DEL s" + round + "-#"));
+            member.idle(1);
+        }
+        assertTrue(used() < 0.025, () -> "at " + used());
+        assertOthersWork();
     }
 
     private void floodSchedule(final String options, final double documented) {

@@ -1,11 +1,13 @@
 package io.quorumlog.sim;
 
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.SOURCES;
+import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.STEADY;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.TARGET;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.SchedulesKeepTheirTimes;
 
-/** Once faults end, due messages move, and the rows of a deleted schedule are removed. */
+/** Once faults end, due messages move, also those for a deleted schedule, and the rows of an ended schedule are removed. */
 final class ScheduleLiveness {
     private ScheduleLiveness() {}
 
@@ -26,6 +28,14 @@ final class ScheduleLiveness {
         if (simulation.plan().wallJumpMeanNs == 0 && simulation.plan().clockLieMeanNs == 0) {
             final long soonMs = simulation.leader().clock().wallClockMs() + 300;
             simulation.await("a due message does not move", () -> !rule.hasDue(soonMs));
+            call("DEL " + STEADY, client, simulation);
+            call("XADD " + STEADY + " * 999 last from 0 at 0", client, simulation);
+            simulation.comeToRest();
+            simulation.await("a message for a deleted schedule does not move", () -> rule.count(STEADY) == 0);
+        }
+        // Below this level, a deleted schedule stays as an empty stream.
+        if (simulation.leader().log().level() < Level.NEWEST) {
+            SOURCES.forEach(source -> call("XCFGSET " + source + " SCHEDULE OFF", client, simulation));
         }
         call("DEL " + String.join(" ", SOURCES) + " " + TARGET, client, simulation);
         simulation.await("the rows of deleted schedules stay", () -> !rule.hasRows());

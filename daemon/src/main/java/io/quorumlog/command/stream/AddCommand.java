@@ -184,12 +184,16 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         }
         final Streams streams = call.streams();
         isExisting = Lookups.select(request, 1, streams);
-        final Schedule schedule = isExisting ? streams.schedules().settings() : null;
-        planned = schedule == null
+        planned = isExisting ? planScheduled(streams) : null;
+        return true;
+    }
+
+    private @Nullable ScheduledMessage planScheduled(final Streams streams) {
+        final Schedule schedule = streams.schedules().settings();
+        return schedule == null
                 ? null
                 : ScheduledMessage.of(request, firstField, schedule, streams.nowMs())
                         .plan(keyOption, streams);
-        return true;
     }
 
     @Override
@@ -199,7 +203,25 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
                     + "' holds the outcomes of tracked jobs, and gets trimmed; add the message to another stream, or"
                     + " finish a job with XJOBDONE"));
         }
-        return add(isExisting, planned, call, result);
+        if (isExisting || !restoresSchedule(call)) {
+            return add(isExisting, planned, call, result);
+        }
+        return call.streams().savedSchedules().restore()
+                ? add(true, planScheduled(call.streams()), call, result)
+                : result.changed(false);
+    }
+
+    /** Whether the missing stream was a schedule, and gets its settings back. Without room for that, the message is refused too. */
+    private boolean restoresSchedule(final Call call) {
+        final Streams streams = call.streams();
+        // An import sets SCHEDULE last, because no message may move during the copy.
+        if (!streams.savedSchedules().exists() || isImport) {
+            return false;
+        }
+        // NOMKSTREAM guards against a queue that is gone, and the target is that queue.
+        return (mayCreate || streams.savedSchedules().hasTarget())
+                && call.diskError(diskUse) == null
+                && streams.room().has(TableRoom.Use.STREAM);
     }
 
     private boolean isOutcomeStream(final Streams streams) {

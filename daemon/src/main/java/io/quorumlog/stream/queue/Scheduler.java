@@ -111,10 +111,10 @@ public final class Scheduler implements BackgroundTask {
             final ScheduleFigures figures = withSelectedStream();
             work(ScheduleRows.settings(scan.row()));
             current = figures;
-        } else if (proposer.reserveDeletion(ScheduleRows.CHANGE_BYTES)) {
+        } else if (streams.savedSchedules().onDeleted() && proposer.reserveDeletion(ScheduleRows.CHANGE_BYTES)) {
             schedule.clear(position.getLong(1, LITTLE_ENDIAN));
             // The stream may have been created again with the setting.
-            if (!schedule.isOn()) {
+            if (!schedule.isOn() && !streams.savedSchedules().isEnabled()) {
                 warnings.onEnded();
             }
         }
@@ -137,6 +137,7 @@ public final class Scheduler implements BackgroundTask {
         if (!raft.acceptsProposals()) {
             return;
         }
+        streams.savedSchedules().catchUp(settings);
         final long version = rows.version();
         boolean hasSearched = indexer.repairTimes(startsRepairs);
         try {

@@ -198,6 +198,7 @@ final class OutboxRelayIT extends OutboxFixture {
 
     @Test
     void plainStreamGetsNoScheduledJob() {
+        jobs.link.call("XCFGSET", "mail:scheduled", "SCHEDULE", "OFF");
         jobs.link.call("DEL", "mail:scheduled");
         jobs.link.call("XADD", "mail:scheduled", "*", "to", "foreign");
         schedule("a", "held");

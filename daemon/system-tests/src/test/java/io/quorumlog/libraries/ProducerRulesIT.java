@@ -235,6 +235,16 @@ final class ProducerRulesIT extends WiredScenarios {
     }
 
     @Test
+    void aDeletedScheduleStillSchedules() {
+        declare("");
+        app.call("sendIn", queue, 3_600_000, "n=canceled");
+        redis("DEL", scheduled);
+        app.call("sendIn", queue, 100, "n=new");
+        awaitEquals(List.of("new"), () -> values(queue, "n"));
+        assertEquals(0L, redis("XLEN", scheduled));
+    }
+
+    @Test
     void aQueueThatItsScheduleHasCreatedAgainIsTrimmed() {
         declare("");
         final String complete = settings(queue);

@@ -100,7 +100,7 @@ export class StreamView {
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
         })), this.#may('manage') && actionButton({
             verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
-            consequence: `All its messages and consumer groups are lost, and its settings, such as SCHEDULE, end. Only a backup can bring them back.${trackingLoss(this.#settings)}`,
+            consequence: `All its messages and consumer groups are lost, and its settings end, except for SCHEDULE. Only a backup can bring them back.${trackingLoss(this.#settings)}`,
             run: () => this.#source.change('delete-stream', {stream}),
         }, isDone => isDone ? go({view: 'streams'}) : this.#refresh()));
     }

@@ -73,8 +73,8 @@ class StreamCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"del s later, true", "unlink later, true", "expire later 5, true", "del s, false", "del secret, false"})
-    void deletionWarnsThatAScheduleEnds(final String line, final boolean warns) {
+    @CsvSource({"del later q, true", "unlink q, true", "expire q 5, true", "del later, false", "del secret, false"})
+    void deletionWarnsOnlyThatTrackingEnds(final String line, final boolean warns) {
         node.script((words, session) -> {
             final boolean isKnown =
                     line.startsWith(words.get(0)) || words.get(0).equals("XINFO");
@@ -82,7 +82,9 @@ class StreamCommandsTest {
                 session.reply(
                         switch (String.join(" ", words)) {
                             case "XINFO CONFIG later" -> "*2\r\n" + bulk("schedule-field") + bulk("at");
-                            case "XINFO CONFIG s" -> "*2\r\n" + bulk("maxage") + ":0\r\n";
+                            case "XINFO CONFIG q" ->
+                                "*8\r\n" + bulk("jobs-group") + bulk("g") + bulk("jobs-schedule") + bulk("later")
+                                        + bulk("jobs-outcomes") + bulk("ended") + bulk("jobs-maxage") + ":1\r\n";
                             case "XINFO CONFIG secret" -> "-NOPERM no right\r\n";
                             default -> ":1\r\n";
                         });
@@ -92,7 +94,7 @@ class StreamCommandsTest {
 
         for (final Result result : List.of(run("", line.split(" ", -1)), run(line + "\n"))) {
             assertEquals(0, result.status(), result.errors());
-            assertEquals(warns, result.errors().contains("SCHEDULE of 'later' ends"), result.errors());
+            assertEquals(warns, result.errors().contains("ends with the stream 'q'"), result.errors());
             assertEquals(warns ? 1 : 0, result.errors().lines().count());
         }
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Warns of a command that ends a SCHEDULE together with its stream, because later messages are then accepted and never move. It also warns if JOBS ends. */
+/** Warns of a command that ends the setting JOBS together with its stream. */
 @NullMarked
 final class ScheduleWarning {
-    /** Each takes a request. The leader's log has the warning for all streams. */
+    /** Each takes a request. */
     private static final int MAX_STREAMS = 20;
 
     private ScheduleWarning() {}
@@ -32,16 +32,11 @@ final class ScheduleWarning {
     }
 
     private static Optional<String> warning(final byte[] stream, final StreamSettings settings) {
-        if (settings.jobs() != null) {
-            return Optional.of("warning: the tracking of jobs ends with the stream '" + escaped(stream)
-                    + "'; unless you delete '" + escaped(settings.jobs().outcomes())
-                    + "' too, their fields and results stay there until they expire");
-        }
-        if (settings.scheduleField() == null) {
+        if (settings.jobs() == null) {
             return Optional.empty();
         }
-        return Optional.of("warning: the SCHEDULE of '" + Words.text(stream)
-                + "' ends with the stream, and later messages will not move until you set it again; to cancel messages"
-                + " and keep the setting, use xtrim");
+        return Optional.of("warning: the tracking of jobs ends with the stream '" + escaped(stream)
+                + "'; unless you delete '" + escaped(settings.jobs().outcomes())
+                + "' too, their fields and results stay there until they expire");
     }
 }

@@ -1,0 +1,240 @@
+package io.quorumlog.stream;
+
+import static io.quorumlog.transaction.StreamTransactionTest.exec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.replica.SingleMember;
+import io.quorumlog.stream.index.ImpliedRows;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.RowKind;
+import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableLimits;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A message for a deleted schedule moves at its time, or is refused. */
+class DeletedScheduleTest {
+    private static final int FILE_BYTES = 8 << 20;
+    private static final String SCHEDULE = "XCFGSET later SCHEDULE at jobs";
+    private static final String OLD = "XADD later * at +3s n #old";
+    private static final String NEW = "XADD later * at +2s n #new";
+
+    private SingleMember member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT);
+
+    private void startAt(final int level) {
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT, level);
+    }
+
+    /** Each text may hold several requests, with semicolons between them. */
+    private void accept(final String... texts) {
+        for (final String request : String.join(";", texts).split(";", -1)) {
+            final String reply = member.ask(request);
+            assertFalse(reply.isEmpty() || reply.startsWith("-") || reply.equals("$-1"), request + ": " + reply);
+        }
+    }
+
+    private List<String> moved() {
+        return Pattern.compile("#(\\w+)")
+                .matcher(member.ask("XRANGE jobs - +"))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    private void assertNewMovesAtItsTime() {
+        member.idle(1);
+        assertEquals(List.of(), moved());
+        member.idle(3);
+        assertEquals(List.of("new"), moved());
+    }
+
+    private RowMap rows() {
+        return member.replica.table().rows();
+    }
+
+    private int savedRows() {
+        return rows().count(RowKind.SAVED_SCHEDULE.type) + rows().count(RowKind.DELETED_SCHEDULE.type);
+    }
+
+    @AfterEach
+    void logYieldsTheSameConsistentRows() {
+        final ReplicatedTable loaded = new ReplicatedTable(member.log, TableLimits.DEFAULT, new ImpliedRows());
+        loaded.loadOffline();
+        RowAudit.of(loaded.rows());
+        assertEquals(rows().bytes(), loaded.rows().bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"DEL later", "UNLINK later", "PEXPIRE later 1", "EXPIRE later 0", "DEL jobs later", "FLUSHALL"})
+    void newMessageMovesLongAfterTheDeletion(final String deletion) {
+        accept(SCHEDULE, OLD, deletion);
+        member.idle(2);
+        member.restart();
+        assertEquals(":0", member.ask("DBSIZE"));
+        accept(NEW);
+        assertNewMovesAtItsTime();
+        assertEquals(":-1", member.ask("TTL later"));
+        assertEquals(1, savedRows());
+        assertEquals(List.of(), member.notices);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, DEL later", "12, EXPIRE later 0", "13, DEL later", "13, EXPIRE later 0", "13, FLUSHALL"})
+    void newMessageMovesInTheTransactionOfTheDeletion(final int level, final String deletion) {
+        startAt(level);
+        accept(SCHEDULE, OLD);
+        exec(member.client, deletion, NEW);
+        assertNewMovesAtItsTime();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.OLDEST, Level.NEWEST})
+    void newMessageMovesIfItIsTheFirstToNoticeTheExpiry(final int level) {
+        startAt(level);
+        accept(SCHEDULE, OLD, "PEXPIRE later 100");
+        member.stall(101);
+        accept(NEW);
+        assertNewMovesAtItsTime();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.OLDEST, Level.NEWEST})
+    void keysStillReplaceForAJobLibrary(final int level) {
+        startAt(level);
+        accept("XGROUP CREATE jobs g 0 MKSTREAM", SCHEDULE + " REPLACEBY k", "DEL later");
+        accept("XADD later NOMKSTREAM IDMP p 1 * k a at +2s n #old", "XADD later NOMKSTREAM * k a at +2s n #new");
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void messageThatCouldNotMoveIsRefused() {
+        accept(SCHEDULE, "DEL later");
+        assertEquals("$-1 :0", member.ask("XADD later NOMKSTREAM * at +2s", "DBSIZE"));
+        member.assertError("ERR this stream's SCHEDULE needs a time", "XADD later * f v");
+    }
+
+    @Test
+    void deletedTargetIsCreatedAgain() {
+        accept("XADD jobs * f v", SCHEDULE, NEW, "DEL jobs");
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void messageFromAnotherScheduleMovesOn() {
+        accept(SCHEDULE, "XCFGSET first SCHEDULE start later", "DEL later");
+        accept("XADD first * start 0 n #new at " + (member.wallMs() + 2000));
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void deadLetterMovesOn() {
+        accept(
+                SCHEDULE,
+                "XGROUP CREATE s g 0 MKSTREAM",
+                "XGROUP POLICY s g REDELIVER 9000 MAXDELIVER 1 DEADLETTER later");
+        accept("DEL later", "XADD s 1 n #new at " + (member.wallMs() + 3000));
+        accept("XREADGROUP GROUP g c STREAMS s >", "XNACK s g FATAL IDS 1 1");
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void deletedScheduleCountsInACycle() {
+        accept(SCHEDULE, "DEL later");
+        member.assertError("ERR this SCHEDULE would form a cycle", "XCFGSET jobs SCHEDULE at later");
+        accept("XCFGSET later SCHEDULE OFF", "XCFGSET jobs SCHEDULE at later");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XCFGSET later SCHEDULE OFF",
+                "XCFGSET later SCHEDULE at other;XCFGSET later SCHEDULE OFF",
+                "XGROUP CREATE later g 0 MKSTREAM",
+                "XCFGSET later KEEPLAST 5",
+                "XADD later IFLAST 0 1-1 at 0"
+            })
+    void anotherUseOfTheNameEndsTheSchedule(final String use) {
+        accept(SCHEDULE, "DEL later");
+        member.idle(1);
+        accept(use, "FLUSHALL", "XADD later * f v");
+        assertEquals(0, savedRows());
+    }
+
+    @Test
+    void abortedTransactionChangesNothing() {
+        accept(SCHEDULE, "DEL later");
+        member.ask("MULTI", NEW, "XADD later * f v", "EXEC");
+        assertEquals(":0", member.ask("DBSIZE"));
+        accept(NEW);
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void longestNamesAreSavedApart() {
+        final String name = "n".repeat(255);
+        final String field = "f".repeat(256);
+        final String settings = " SCHEDULE " + field + " " + "t".repeat(256) + " REPLACEBY " + "k".repeat(256);
+        accept("XCFGSET " + name + 1 + settings, "DEL " + name + 1);
+        member.idle(1);
+        accept("XADD " + name + "2 * f v");
+        member.assertError("ERR XADD", "XADD " + name + "1 NOKEY EARLIEST * " + field + " 0");
+        assertTrue(member.ask("XINFO CONFIG " + name + 1).endsWith("k".repeat(256)));
+    }
+
+    @Test
+    void schedulesThatWereDeletedFirstAreForgottenFirst() {
+        final int tableBytes = 1 << 20;
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(tableBytes));
+        accept(SCHEDULE);
+        IntStream.range(0, 500).forEach(i -> accept("XCFGSET s" + i + " SCHEDULE at jobs", "DEL s" + i));
+        member.idle(1);
+        accept("DEL later");
+        member.idle(1);
+        assertTrue(rows().bytes() < tableBytes / 64, rows().bytes() + " bytes");
+        accept("XADD s0 * f v", NEW);
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void oldestLevelKeepsAnEmptyStreamUntilTheRaise() {
+        startAt(Level.OLDEST);
+        accept(SCHEDULE, OLD, "DEL later");
+        member.idle(1);
+        assertEquals(":1 :0", member.ask("EXISTS later", "XLEN later"));
+        assertEquals(0, savedRows());
+
+        member.maxLevel = Level.NEWEST;
+        member.restart();
+        accept("LEVEL " + Level.NEWEST);
+        member.idle(1);
+        accept("FLUSHALL", NEW);
+        assertNewMovesAtItsTime();
+    }
+
+    @Test
+    void oldestLevelDeletesManySchedulesAtOnce() {
+        startAt(Level.OLDEST);
+        final List<String> names =
+                IntStream.range(100, 300).mapToObj(i -> "s".repeat(250) + i).toList();
+        names.forEach(name -> accept("XCFGSET " + name + " SCHEDULE at jobs"));
+        assertEquals(200, member.number("DEL " + String.join(" ", names)));
+    }
+
+    @Test
+    void oldestLevelLogsWhatFlushAllEnds() {
+        startAt(Level.OLDEST);
+        accept(SCHEDULE, "FLUSHALL");
+        member.idle(1);
+        assertTrue(member.notices.toString().contains("'later' has lost its SCHEDULE"), member.notices::toString);
+    }
+}
