@@ -174,7 +174,7 @@ public final class StreamDispatch {
     private static Reply changeStream(Session session, List<byte[]> words) {
         session.refuseForWriter(words);
         boolean retries = command(words).equals(StreamWrites.XADD);
-        final List<String> warnings = ScheduleWarning.before(words, session.client());
+        final List<String> warnings = TrackingWarning.before(words, session.client());
         for (int repeats = 0; ; repeats++) {
             Reply reply = StreamWrites.sendOne(session.client(), words);
             if (!retries || !StreamWrites.isUncertain(reply) || !session.mayRepeat(repeats)) {

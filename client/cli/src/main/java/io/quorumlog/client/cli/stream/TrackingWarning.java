@@ -11,11 +11,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Warns of a command that ends the setting JOBS together with its stream. */
 @NullMarked
-final class ScheduleWarning {
+final class TrackingWarning {
     /** Each takes a request. */
     private static final int MAX_STREAMS = 20;
 
-    private ScheduleWarning() {}
+    private TrackingWarning() {}
 
     /** The lines to print if the command succeeds. It must be called before the command is sent. */
     static List<String> before(final List<byte[]> words, final QuorumLogClient client) {
