@@ -16,8 +16,8 @@ public record AccessPolicy(Anonymous anonymous, @Nullable Users users, boolean t
 
     /** Redis libraries look for the first word. */
     public static final String DENIAL =
-            "DENIED this node serves only local clients, because neither users nor tls-ca is set;"
-                    + " set one of them, or set anonymous=any if you trust the network";
+            "DENIED this node serves only local clients, because it has anonymous=local, and no client can log in;"
+                    + " set users, or tls-ca with tls-clients";
 
     /** Which unauthenticated clients are served. */
     public enum Anonymous {

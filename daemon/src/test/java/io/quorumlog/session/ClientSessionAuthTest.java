@@ -447,8 +447,8 @@ class ClientSessionAuthTest {
 
         assertTrue(far.session.isFinished());
         assertEquals(
-                "-DENIED this node serves only local clients, because neither users nor tls-ca is set;"
-                        + " set one of them, or set anonymous=any if you trust the network\r\n",
+                "-DENIED this node serves only local clients, because it has anonymous=local, and no client can log in;"
+                        + " set users, or tls-ca with tls-clients\r\n",
                 far.line("APPEND x").replies());
         assertEquals("+PONG\r\n", near.line("PING").replies());
         assertEquals(1, log.lastIndex());

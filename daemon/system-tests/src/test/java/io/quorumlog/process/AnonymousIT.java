@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 final class AnonymousIT {
     private static final RespClient.Failure DENIED = new RespClient.Failure(
-            "DENIED this node serves only local clients, because neither users nor tls-ca is set; set one of them, or"
-                    + " set anonymous=any if you trust the network");
+            "DENIED this node serves only local clients, because it has anonymous=local, and no client can log in;"
+                    + " set users, or tls-ca with tls-clients");
 
     /** Sends lines to a port of its own machine, and fails if the answer is not the one that is expected. */
     private static final String ASK = """
