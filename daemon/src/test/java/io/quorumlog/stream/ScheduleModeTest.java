@@ -130,6 +130,19 @@ class ScheduleModeTest {
     }
 
     @Test
+    void deliveredRunWaitsAgainIfANewOrderPutsItBehindAnother() {
+        accept(SETTING, GROUP, add("r", IF_WAITING, 1));
+        for (int i = 0; i < 2; i++) {
+            passPeriods(1);
+            accept(READ);
+        }
+        accept("XGROUP POLICY jobs g REDELIVER 600000 ORDERBY k", READ);
+        assertHas("waiting :1", member.ask("XINFO WAITING jobs g"));
+        passPeriods(2);
+        assertAddedAndSkipped(2, 2);
+    }
+
+    @Test
     void lastRunOutlastsRegistrationsAndChanges() {
         accept(SETTING, GROUP);
         for (final String rule :

@@ -183,6 +183,11 @@ public final class RunsFollowTheirMode extends SimulationInvariant {
         if (deliveries == null) {
             return run.compareTo(group.lastId()) > 0;
         }
-        return deliveries == 0 || rule.value().endsWith("skip-if-unfinished");
+        return deliveries == 0 || waitsForItsKey(run, group) || rule.value().endsWith("skip-if-unfinished");
+    }
+
+    /** A run that was delivered before its group got ORDERBY can wait for its key too. */
+    private static boolean waitsForItsKey(final Message run, final ObservedGroup group) {
+        return group.limits().isOrdered() && group.limits().waiting().contains(run.id());
     }
 }
