@@ -92,7 +92,7 @@ final class CutOffReadTest extends WriterFixture {
     void tailReportsAnOutageAndOutlastsIt() {
         try (LogTail tail = clientInOutage().tail(1)) {
             final String message = assertThrows(UnavailableException.class, () -> tail.next(PATIENCE))
-                    .getMessage();
+                    .toString();
             assertTrue(message.contains(lone.address() + " reports no leader"), message);
 
             lone.leads();
