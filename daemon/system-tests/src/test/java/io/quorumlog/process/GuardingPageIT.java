@@ -72,6 +72,7 @@ final class GuardingPageIT {
     @Test
     void userOfTheFileLogsInByHisPassword() throws Exception {
         final String output = paste(block("Users") + """
+                export QUORUMLOG_TLS_PEERS=off
                 QUORUMLOG_USERS=$PWD/users QUORUMLOG_USER=app QUORUMLOG_PASSWORD=$password scripts/cluster start 1 >&2
                 redis-cli -p 6500 LAST
                 REDISCLI_AUTH=$password redis-cli --user app -p 6500 APPEND hello

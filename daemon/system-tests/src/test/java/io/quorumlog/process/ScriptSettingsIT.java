@@ -112,6 +112,10 @@ final class ScriptSettingsIT extends ScriptFixture {
         final Path users = clone.resolve("users");
         Files.writeString(users, "ops admin " + Users.hash("secret".getBytes(StandardCharsets.UTF_8)) + "\n");
         environment.put("QUORUMLOG_USERS", users.toString());
+        final Outcome open = run(List.of("cluster", "start", "1"));
+        assertEquals(2, open.status(), open.output());
+        assertTrue(open.output().contains("copy the log without credentials"), open.output());
+        environment.put("QUORUMLOG_TLS_PEERS", "off");
 
         final String missing = "the nodes require authentication; set QUORUMLOG_USER and QUORUMLOG_PASSWORD\n";
         final Outcome unknown = run(List.of("cluster", "start", "1"));
@@ -134,7 +138,7 @@ final class ScriptSettingsIT extends ScriptFixture {
         final Outcome known = run(List.of("cluster", "start"));
         assertEquals(0, known.status(), known.output());
         awaitLeaderInStatus();
-        assertEquals(Map.of("QUORUMLOG_USERS", users.toString()), settingsOf(1));
+        assertEquals(Map.of("QUORUMLOG_USERS", users.toString(), "QUORUMLOG_TLS_PEERS", "off"), settingsOf(1));
         assertFalse(Files.readString(clone.resolve("data/settings-1")).contains("secret"));
     }
 
@@ -170,7 +174,7 @@ final class ScriptSettingsIT extends ScriptFixture {
         ProcessCluster.untilTrue("the status to show the leader", () -> "leader".equals(field(1, "role")));
     }
 
-    /** What a node that runs has of its settings in its environment, but for those that each gets. */
+    /** What a node that runs has of its settings in its environment, but for the one that each gets. */
     private Map<String, String> settingsOf(final int id) throws IOException {
         final String pid =
                 Files.readString(clone.resolve("data/node-" + id + "/pid")).trim();
@@ -182,7 +186,6 @@ final class ScriptSettingsIT extends ScriptFixture {
             }
         }
         assertEquals("auto", settings.remove("QUORUMLOG_INITIAL_COMPACTION"));
-        assertEquals("off", settings.remove("QUORUMLOG_TLS_PEERS"));
         return settings;
     }
 

@@ -60,10 +60,6 @@ final class NodeLauncher {
         Map<String, String> variables = new TreeMap<>(environment.variables());
         variables.keySet().retainAll(Environment.JVM_OPTIONS);
         variables.putAll(settings);
-        if (!settings.containsKey("QUORUMLOG_BIND")) {
-            // A cluster for evaluation trusts its own machine. Whether a network is trusted, only the user can say.
-            variables.putIfAbsent("QUORUMLOG_TLS_PEERS", "off");
-        }
         int httpPort = topology.clientPort(id) + HTTP_PORT_OFFSET;
         if (httpPort <= Topology.MAX_PORT && !topology.isPeerPort(httpPort)) {
             variables.putIfAbsent(HTTP, Topology.HOST + ":" + httpPort);
