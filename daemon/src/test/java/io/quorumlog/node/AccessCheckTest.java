@@ -65,7 +65,8 @@ final class AccessCheckTest {
         assertEquals(
                 "anyone who can reach client port 16500 on 10.0.0.1 could read and delete all data, and anyone who can"
                         + " reach peer port 5500 on 10.0.0.1 could act as a member, and copy the log without credentials;"
-                        + " set users or tls-ca, and tls-peers=only with tls-cert, tls-key and tls-ca; or, for a network"
+                        + " set users or tls-clients=only with tls-ca, and tls-peers=only with tls-cert, tls-key and tls-ca;"
+                        + " or, for a network"
                         + " that you trust, set anonymous=any and tls-peers=off; see docs/operate/security.md",
                 refusal("10.0.0.1", "--client-listen 16500"));
     }

@@ -41,7 +41,7 @@ public final class AccessCheck {
         } else if (!hasAuthentication(config) && !address.isLoopbackAddress() && !config.isSet(Setting.ANONYMOUS)) {
             problems.add("anyone who can reach client port " + config.clientListenPort() + " on "
                     + address.getHostAddress() + " could read and delete all data");
-            secureSettings.add("users or tls-ca");
+            secureSettings.add("users or tls-clients=only with tls-ca");
             trustingSettings.add("anonymous=any");
         }
     }
