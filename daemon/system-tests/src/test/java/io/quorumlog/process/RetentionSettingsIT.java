@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +88,21 @@ final class RetentionSettingsIT {
         awaitLine(follower, "retain-free-bytes deletes nothing while any member has it off");
         awaitLine(follower, "ERROR retain-free-bytes=10000000000000000 can't be met");
         awaitLine(follower, "the log can't reach that size");
+    }
+
+    @Test
+    void retentionWaitsForAMemberWhoseSettingsAreUnknown() throws IOException {
+        cluster.withShortElectionTimeout();
+        cluster.startAll();
+        cluster.killAll();
+        cluster.setting("retain-bytes", LIMIT);
+
+        for (final int id : List.of(1, 2)) {
+            Files.deleteIfExists(cluster.dataDir(id).resolve("PEERS"));
+            cluster.start(id);
+        }
+
+        awaitLine(cluster.awaitLeader(), "WARN retention waits for the settings of member 3");
     }
 
     @Test
