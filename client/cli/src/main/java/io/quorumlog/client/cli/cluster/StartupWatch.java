@@ -46,7 +46,8 @@ final class StartupWatch implements AutoCloseable {
 
     /**
      * Waits for a leader that has committed, and then for all nodes that are not paused, since clients get the
-     * addresses of all. None may still be blank, or the first failure that the user tries would stop the cluster. Returns the leader's ID, or nothing if a node has exited.
+     * addresses of all. None may still be blank, or the first failure that the user tries would stop the cluster.
+     * Returns the leader's ID, or nothing if a node has exited.
      */
     OptionalInt awaitLeader() throws InterruptedException {
         OptionalInt leader = OptionalInt.empty();
