@@ -570,6 +570,11 @@ public final class Replica implements ReplicaPort {
         return !raft.isHardStateDurable();
     }
 
+    /** See {@link Raft#votedFor}. */
+    public int votedFor() {
+        return raft.votedFor();
+    }
+
     @Override
     public long term() {
         return raft.term();

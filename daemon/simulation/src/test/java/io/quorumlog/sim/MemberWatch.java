@@ -184,6 +184,16 @@ final class MemberWatch {
         simulation.invariants().onRole(member, newRole, term);
     }
 
+    /** A member goes by the vote that it has written. A forgotten vote would otherwise show only if a rival of that term asks for it. */
+    void onVoteInMemory(final int votedFor) {
+        final int written = simulation.invariants().member(member).votedFor();
+        if (votedFor != written) {
+            throw new BrokenInvariant(
+                    "MonotoneState",
+                    "member " + member + " has written a vote for " + written + ", but remembers " + votedFor);
+        }
+    }
+
     /** Its process is gone. */
     void onEnd() {
         role = RoleKind.FOLLOWER;

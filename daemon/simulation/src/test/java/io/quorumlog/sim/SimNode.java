@@ -1051,6 +1051,7 @@ final class SimNode implements ReplicaHost {
         }
         observe(); // What was committed in the role before.
         watch.onRole(role, term);
+        watch.onVoteInMemory(replica.votedFor());
     }
 
     // What others ask.
