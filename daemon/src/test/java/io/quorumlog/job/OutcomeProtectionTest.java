@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for plain messages neither add to an outcome stream, nor end a running tracked job. */
@@ -109,9 +110,32 @@ class OutcomeProtectionTest extends TrackedQueueFixture {
         final String id = messageId(job);
         member.idle(2);
 
+        run("XGROUP PAUSE q g");
         assertRefused("ERR", REMEDY, "XACK q g IFOWNER c " + id);
         assertEquals("1", ask("XACK q g " + id));
         assertEquals("unknown", state(job));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"XACK q g #, ''", "XACKDEL q g IDS 1 #, ''", "XACK q g #, ' BACKOFF 60000'"})
+    void slowWorkerCannotDropItsOutcome(final String template, final String backoff) {
+        policy("REDELIVER 1000" + backoff);
+        final String job = jobIn("running", "k");
+        final String id = messageId(job);
+        member.idle(2);
+        assertEquals("retrying", state(job));
+
+        assertRefused("ERR", REMEDY, template.replace("#", id));
+        finish(id, "r");
+        assertEquals("done", state(job));
+    }
+
+    @Test
+    void pauseDoesNotLetARunningJobBeAcknowledged() {
+        final String id = messageId(jobIn("running", "k"));
+        run("XGROUP PAUSE q g");
+
+        assertRefused("ERR", REMEDY, "XACK q g " + id);
     }
 
     @Test

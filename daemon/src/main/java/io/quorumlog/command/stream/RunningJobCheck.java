@@ -7,6 +7,7 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.stream.JobSettings;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
@@ -72,12 +73,15 @@ final class RunningJobCheck {
                 && Arrays.equals(jobs.group().byteArray(), request.argumentBytes(2));
     }
 
-    /** A purge acknowledges jobs that have timed out, so only IFOWNER shows that such a job's worker is still running it. */
+    /** A slow worker may still be running a job that has timed out. Only a purge may drop that, and each purge pauses the group. */
     private boolean isRunning(final StreamId id, final Groups groups) {
         if (owner.isGiven()) {
             return groups.writer().isPendingFor(owner.consumer(groups), id);
         }
         final PendingState state = groups.stateOf(id);
+        if (state == PendingState.RETRYING) {
+            return !groups.row().isPaused() && groups.writer().consumerOfPending() != PendingCursor.RELEASED;
+        }
         return state == PendingState.IN_FLIGHT || state == PendingState.EXHAUSTED;
     }
 
