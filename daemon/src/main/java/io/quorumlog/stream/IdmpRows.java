@@ -58,6 +58,15 @@ public final class IdmpRows {
     /** The size of a stream that has no explicit one, and so gets extra IDs. */
     private static final int AUTOMATIC = 0;
 
+    /** How an explicit size of 100 is stored. Level 12 stores its default as a plain 100, which therefore means the default. */
+    private static final int EXPLICIT_HUNDRED = -GUARANTEED_IDS;
+
+    /** A longer lap leaves half of the budget for extra IDs to shorter ones. */
+    private static final int MEDIUM_LAP = 1000;
+
+    /** A longer lap leaves an eighth of that budget to shorter ones. */
+    private static final int SHORT_LAP = 200;
+
     /** Extra IDs may take the table's size divided by this, in addition to it. */
     private static final int EXTRA_SHARE = 8;
 
@@ -94,12 +103,14 @@ public final class IdmpRows {
         putSettingsKey(streamNumber);
         final boolean exists = rows.find(buffer, 0, SETTINGS_KEY_LENGTH, row);
         seconds = exists ? row.buffer().getInt(row.valueOffset(), LITTLE_ENDIAN) : DEFAULT_SECONDS;
-        maxIds = exists ? row.buffer().getInt(row.valueOffset() + Integer.BYTES, LITTLE_ENDIAN) : defaultMaxIds();
+        final int size =
+                exists ? row.buffer().getInt(row.valueOffset() + Integer.BYTES, LITTLE_ENDIAN) : GUARANTEED_IDS;
+        maxIds = isDefault(size) ? AUTOMATIC : Math.abs(size);
         return exists;
     }
 
-    private int defaultMaxIds() {
-        return log.level() >= Level.NEWEST ? AUTOMATIC : GUARANTEED_IDS;
+    private boolean isDefault(final int storedSize) {
+        return storedSize == GUARANTEED_IDS && log.level() >= Level.NEWEST;
     }
 
     /** How many of a producer's IDs a stream with this size always remembers. Clients size their repeats by it. */
@@ -128,7 +139,10 @@ public final class IdmpRows {
         }
         putSettingsKey(stream.number);
         buffer.putInt(SETTINGS_KEY_LENGTH, newSeconds, LITTLE_ENDIAN);
-        buffer.putInt(SETTINGS_KEY_LENGTH + Integer.BYTES, newMaxIds, LITTLE_ENDIAN);
+        buffer.putInt(
+                SETTINGS_KEY_LENGTH + Integer.BYTES,
+                isDefault(newMaxIds) ? EXPLICIT_HUNDRED : newMaxIds,
+                LITTLE_ENDIAN);
         proposer.put(buffer, SETTINGS_KEY_LENGTH, 2 * Integer.BYTES);
     }
 
@@ -192,7 +206,7 @@ public final class IdmpRows {
         proposer.put(buffer, SLOT_KEY_LENGTH, Long.BYTES + HASH_LENGTH);
     }
 
-    /** A lap ends once its extra slots take as much as is left of their budget, so that each producer leaves room for the next. */
+    /** A lap ends once its extra slots take as much as is left for laps of its length, so that each producer leaves room for the next. */
     private boolean isInLap(final int slot) {
         if (slot < guaranteed(maxIds)) {
             return true;
@@ -201,9 +215,18 @@ public final class IdmpRows {
             return false;
         }
         final long limit = tableBytes.getAsLong();
+        final long budget = limit / EXTRA_SHARE;
+        final long left = budget - reserveForShorterLaps(slot, budget) - rows.extraIdBytes();
         final long lapBytes = (slot + 1L - GUARANTEED_IDS) * RowMap.EXTRA_ID_BYTES;
         // The memory for the budget is certain only while the table leaves some of its own unused.
-        return rows.bytes() < limit - limit / 4 && lapBytes <= limit / EXTRA_SHARE - rows.extraIdBytes();
+        return rows.bytes() < limit - limit / 4 && lapBytes <= left;
+    }
+
+    private static long reserveForShorterLaps(final int slot, final long budget) {
+        if (slot >= MEDIUM_LAP) {
+            return budget / 2;
+        }
+        return slot >= SHORT_LAP ? budget / 8 : 0;
     }
 
     /** Turns the producer's key into that of a slot. Extra slots are big-endian, so that a lap stays on one page for long. */

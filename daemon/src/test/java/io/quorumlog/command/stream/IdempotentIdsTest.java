@@ -124,11 +124,28 @@ class IdempotentIdsTest {
     }
 
     @Test
-    void sizeThatTheOldestLevelHasStoredHolds() {
+    void durationFromTheOldestLevelLeavesTheSizeAtItsDefault() {
         startAtOldestLevel();
         member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 50");
+        addAll("p", 1, 150);
+        assertEquals(0, table().count((byte) 'e'));
         raiseLevel();
-        addAll("p", 0, 100);
+        assertEquals(0, addAll("p", 51, 150));
+        assertEquals(101, addAll("q", 0, 100));
+        assertEquals(0, addAll("q", 0, 100));
+
+        member.ask("XCFGSET a IDMP-MAXSIZE 100");
+        addAll("r", 0, 100);
+        assertEquals(1, addAll("r", 0, 0));
+        assertTrue(member.ask("XINFO CONFIG a").endsWith("idmp-maxsize :100"));
+    }
+
+    @Test
+    void otherSizeFromTheOldestLevelHolds() {
+        startAtOldestLevel();
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-MAXSIZE 101");
+        raiseLevel();
+        addAll("p", 0, 101);
         assertEquals(1, addAll("p", 0, 0));
     }
 
@@ -158,6 +175,20 @@ class IdempotentIdsTest {
         addAll("q", 1, 3000);
         assertEquals(200, addAll("r", 1, 200));
         assertEquals(0, addAll("r", 1, 200));
+    }
+
+    /** The table has a quarter of the default size, so each of these producers stands for four. */
+    @ParameterizedTest
+    @CsvSource({"5, 1000", "20, 200"})
+    void manyBusyProducersLeaveAUsefulLapToANewOne(final int producers, final int lap) {
+        final int tableBytes = 16 << 20;
+        member = new SingleMember(64 << 20, TableLimits.DEFAULT.withTableBytes(tableBytes));
+        for (int producer = 0; producer < producers; producer++) {
+            addAll("p" + producer, 1, producer < 5 ? 10_000 : 1500);
+        }
+        assertEquals(lap, addAll("new", 1, lap));
+        assertEquals(0, addAll("new", 1, lap));
+        assertTrue(table().extraIdBytes() <= tableBytes / 8);
     }
 
     @Test
