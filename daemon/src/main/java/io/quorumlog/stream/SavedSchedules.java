@@ -85,6 +85,11 @@ public final class SavedSchedules {
         return exists() ? new Schedule(name(row, FIELD), name(row, TARGET)) : null;
     }
 
+    /** Null if no schedule is saved, or it has no REPLACEBY. */
+    public @Nullable UnsafeBuffer keyField() {
+        return exists() && row.buffer().getByte(row.valueOffset() + Long.BYTES) != 0 ? name(row, KEY_FIELD) : null;
+    }
+
     private static UnsafeBuffer name(final Row found, final int position) {
         return RowNames.read(found, NAMES_OFFSET, position);
     }
@@ -109,8 +114,7 @@ public final class SavedSchedules {
     /** Creates the missing stream with its saved settings, as a change of its own. Returns false if Raft accepts nothing now. */
     public boolean restore() {
         final Schedule schedule = Objects.requireNonNull(schedule());
-        final boolean hasKeyField = row.buffer().getByte(row.valueOffset() + Long.BYTES) != 0;
-        final UnsafeBuffer keyField = hasKeyField ? name(row, KEY_FIELD) : null;
+        final UnsafeBuffer keyField = keyField();
         final StreamWriter writer = streams.writer();
         if (!writer.reserve(writer.changeBytes() + ScheduleRows.CONFIGURE_BYTES)) {
             return false;

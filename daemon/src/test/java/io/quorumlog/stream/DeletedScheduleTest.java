@@ -159,8 +159,7 @@ class DeletedScheduleTest {
             strings = {
                 "XCFGSET later SCHEDULE OFF",
                 "XCFGSET later SCHEDULE at other;XCFGSET later SCHEDULE OFF",
-                "XGROUP CREATE later g 0 MKSTREAM",
-                "XCFGSET later KEEPLAST 5",
+                "XCFGSET later SCHEDULE OFF KEEPLAST 5",
                 "XADD later IFLAST 0 1-1 at 0"
             })
     void anotherUseOfTheNameEndsTheSchedule(final String use) {
@@ -168,6 +167,42 @@ class DeletedScheduleTest {
         member.idle(1);
         accept(use, "FLUSHALL", "XADD later * f v");
         assertEquals(0, savedRows());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XGROUP CREATE later g $ MKSTREAM", "XCFGSET later KEEPLAST 5"})
+    void whatALiveScheduleRefusesIsStillRefused(final String use) {
+        accept(SCHEDULE, "DEL later");
+        final String reply = member.ask(use);
+        assertTrue(reply.matches("-ERR .*SCHEDULE.* OFF.*"), reply);
+        accept(NEW);
+        assertNewMovesAtItsTime();
+        accept("DEL later", "XCFGSET later SCHEDULE OFF", use);
+    }
+
+    /** The two spaces enclose the group's empty name. */
+    @Test
+    void importMayCreateAnEmptyStream() {
+        accept(SCHEDULE, "DEL later", "XGROUP CREATE later  0 MKSTREAM", "XADD later * f v");
+        assertEquals(0, savedRows());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', k", "' REPLACEBY j', j", "' REPLACEBY OFF', ''"})
+    void newScheduleSettingKeepsTheKeyFieldUnlessItNamesOne(final String option, final String expected) {
+        accept(SCHEDULE + " REPLACEBY k", "DEL later", SCHEDULE + option);
+        final String[] settings = member.ask("XINFO CONFIG later").split("replaceby \\$1 ", -1);
+        assertEquals(expected, settings.length == 1 ? "" : settings[1]);
+    }
+
+    @Test
+    void delayedJobOfSymfonyMoves() {
+        accept(SCHEDULE, "DEL later");
+        final long dueMs = member.wallMs() + 2000;
+        assertEquals(":0 :0", member.ask("ZCOUNT later 0 " + dueMs, "DBSIZE"));
+        member.assertError("ERR sorted sets", "ZADD " + "n".repeat(300) + " NX " + dueMs + " #long");
+        assertEquals(":1", member.ask("ZADD later NX " + dueMs + " #new"));
+        assertNewMovesAtItsTime();
     }
 
     @Test

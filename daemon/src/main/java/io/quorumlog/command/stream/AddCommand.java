@@ -230,9 +230,22 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
                 .contains(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
     }
 
-    /** Adds to the selected stream, as an XADD with the ID * and NOKEY does. */
+    /** Adds to the selected schedule, which may be a deleted one, as an XADD with the ID * and NOKEY does. */
     static Result addScheduled(final ScheduledMessage message, final Call call, final Result result) {
-        return new AddCommand().add(true, message.plan(Keyword.NOKEY, call.streams()), call, result);
+        final Streams streams = call.streams();
+        if (streams.row().number == 0) {
+            final String diskError = call.diskError(DiskUse.MESSAGES);
+            final CommandError noRoom = diskError == null
+                    ? Lookups.tableError(streams, TableRoom.Use.STREAM)
+                    : CommandError.limit(diskError);
+            if (noRoom != null) {
+                return result.error(noRoom);
+            }
+            if (!streams.savedSchedules().restore()) {
+                return result.changed(false);
+            }
+        }
+        return new AddCommand().add(true, message.plan(Keyword.NOKEY, streams), call, result);
     }
 
     private Result add(

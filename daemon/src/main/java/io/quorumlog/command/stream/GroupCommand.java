@@ -245,6 +245,15 @@ public final class GroupCommand implements Handler {
             return result.error(
                     "ERR a group would get this stream's scheduled messages early; create it on the target of SCHEDULE");
         }
+        // An import creates an empty stream with a nameless group, and sets SCHEDULE last.
+        if (!hasStream
+                && request.argumentLength(GROUP) > 0
+                && streams.savedSchedules().exists()) {
+            final String key = Lookups.text(request.argumentBytes(KEY));
+            return result.error(
+                    "ERR the deleted stream '" + key + "' still has its SCHEDULE, so a group would get its messages"
+                            + " early; create the group on the target, or first send XCFGSET " + key + " SCHEDULE OFF");
+        }
         CommandError error = hasStream ? null : Lookups.tableError(streams, TableRoom.Use.STREAM);
         error = error == null ? Lookups.tableError(streams, TableRoom.Use.GROUP) : error;
         final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(GROUP));

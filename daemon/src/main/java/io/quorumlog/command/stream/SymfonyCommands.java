@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
@@ -48,10 +49,14 @@ public final class SymfonyCommands {
         return isSupported ? result.integer(0) : result.error(unsupported("ZCOUNT key 0 unix-ms", request));
     }
 
-    /** Selects the stream. Returns null unless it has a SCHEDULE that leaves the job's field free. */
+    /** Selects the stream. Returns null unless it has a live or saved SCHEDULE that leaves the job's field free. */
     private static @Nullable Schedule schedule(final Request request, final Streams streams) {
-        final Schedule schedule =
-                Lookups.select(request, 1, streams) ? streams.schedules().settings() : null;
+        if (request.argumentLength(1) > MessageEntry.MAX_NAME_LENGTH) {
+            return null;
+        }
+        final Schedule schedule = Lookups.select(request, 1, streams)
+                ? streams.schedules().settings()
+                : streams.savedSchedules().schedule();
         return schedule == null || JOB_FIELD.compareTo(schedule.field()) == 0 ? null : schedule;
     }
 

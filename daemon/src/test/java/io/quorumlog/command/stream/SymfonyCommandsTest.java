@@ -60,12 +60,7 @@ class SymfonyCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "UNLINK jobs jobs__queue",
-                "XCFGSET jobs__queue SCHEDULE OFF",
-                "XCFGSET jobs__queue SCHEDULE message jobs"
-            })
+    @ValueSource(strings = {"XCFGSET jobs__queue SCHEDULE OFF", "XCFGSET jobs__queue SCHEDULE message jobs"})
     void keyWithoutAUsableScheduleNamesTheSetup(final String change) {
         member.ask(SETUP, change);
         assertContains(SETUP, member.ask(ZADD));
