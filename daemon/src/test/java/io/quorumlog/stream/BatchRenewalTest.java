@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Under ORDERBY, the end of a message renews the later ones of its delivery. The timeout is 2.5 seconds. */
@@ -109,6 +110,37 @@ class BatchRenewalTest extends QueueFixture {
         assertEquals(List.of(11), read(RIVAL));
     }
 
+    private void pass(final int ms) {
+        for (int i = 0; i < ms; i++) {
+            member.iterate();
+        }
+    }
+
+    /** The second message takes almost the whole timeout. A small batch is always renewed, and a large one after a hundredth of it. */
+    @ParameterizedTest
+    @CsvSource({"3, 15", "16, 15", "200, 30"})
+    void quickMessageLeavesTheWholeTimeoutToTheNext(final int messages, final int firstMs) {
+        startDistinct(messages, ORDERED);
+        read();
+        pass(firstMs);
+        member.ask("XACK s g 1");
+        pass(2490);
+
+        assertEquals(List.of(), read(RIVAL));
+    }
+
+    @Test
+    void earlyRenewalDoesNotSearchManyRows() {
+        startDistinct(300, "REDELIVER 600000 ORDERBY k");
+        assertEquals(range(1, 3), read("XREADGROUP GROUP g c COUNT 3 STREAMS s >"));
+        assertEquals(0, askEach(297, "XREADGROUP GROUP g d# COUNT 1 STREAMS s >"));
+        assertEquals(300, pending());
+        final long before = member.log.lastIndex();
+        member.ask("XACK s g 2");
+
+        assertEquals(before + 1, member.log.lastIndex());
+    }
+
     /** The consumer starts late, so its first XACK renews all other messages. Each renewal takes one log entry. */
     @Test
     void batchIsNotRenewedForEachOfItsMessages() {
@@ -122,6 +154,6 @@ class BatchRenewalTest extends QueueFixture {
         }
         final long renewals = member.log.lastIndex() - before - messages;
 
-        assertTrue(renewals >= 1 && renewals <= 10, renewals + " renewals");
+        assertTrue(renewals >= 1 && renewals <= messages / 5, renewals + " renewals");
     }
 }

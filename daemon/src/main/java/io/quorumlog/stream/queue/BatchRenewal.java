@@ -27,8 +27,14 @@ public final class BatchRenewal {
     /** No delivery has more messages. */
     public static final int MAX_MESSAGES = 1000;
 
-    /** A delivery is renewed at most this often per timeout. Renewing it for each message would cost the square of its size. */
-    private static final int RENEWALS_PER_TIMEOUT = 10;
+    /** A large delivery is renewed at most this often per timeout. Renewing it for each message would cost the square of its size. */
+    private static final int RENEWALS_PER_TIMEOUT = 100;
+
+    /** A consumer with at most this many pending messages also gets <em>early</em> renewals, which ignore that limit. */
+    private static final int FEW_MESSAGES = 16;
+
+    /** An early renewal is left out if its search takes more rows, as it can in a group with many pending messages. */
+    private static final int EARLY_SEARCH_RUNS = 256;
 
     /** The messages of a delivery keep a common time, because they are renewed together. */
     private record Batch(long consumer, long deliveredMs) {}
@@ -38,6 +44,7 @@ public final class BatchRenewal {
     private final GroupWriter writer;
     private final Map<Batch, StreamId> lowestEnding = new HashMap<>();
     private final Set<StreamId> ending = new TreeSet<>(StreamId::compare);
+    private boolean isEarly = true;
 
     private BatchRenewal(final Streams streams) {
         this.streams = streams;
@@ -58,7 +65,7 @@ public final class BatchRenewal {
         }
         BatchRenewal renewal = null;
         for (int i = from; i < Math.min(ids.size(), from + MAX_MESSAGES); i++) {
-            if (groups.writer().isPendingFor(owner, ids.get(i)) && isDue(ids.get(i), groups)) {
+            if (groups.writer().isPendingFor(owner, ids.get(i)) && isDue(ids.get(i), ids.size() - from, groups)) {
                 renewal = renewal == null ? new BatchRenewal(streams) : renewal;
                 renewal.add(ids.get(i).copy());
             }
@@ -69,15 +76,25 @@ public final class BatchRenewal {
     }
 
     /** A message that has timed out renews nothing, because a purge acknowledges those of dead consumers. */
-    private static boolean isDue(final StreamId id, final Groups groups) {
-        final long leastAgeMs = Math.max(1, groups.row().policy().redeliverMs() / RENEWALS_PER_TIMEOUT);
-        return groups.writer().deliveredMs() <= groups.nowMs() - leastAgeMs
-                && groups.stateOf(id) == PendingState.IN_FLIGHT;
+    private static boolean isDue(final StreamId id, final int endingCount, final Groups groups) {
+        if (groups.stateOf(id) != PendingState.IN_FLIGHT || groups.writer().deliveredMs() >= groups.nowMs()) {
+            return false;
+        }
+        final long pending =
+                groups.consumer().select(groups.writer().consumerOfPending()).pending();
+        return !isRecent(groups) || (pending > endingCount && pending <= FEW_MESSAGES);
+    }
+
+    /** Whether a renewal for the message that the writer has just found would be early. */
+    private static boolean isRecent(final Groups groups) {
+        return groups.nowMs() - groups.writer().deliveredMs()
+                < groups.row().policy().redeliverMs() / RENEWALS_PER_TIMEOUT;
     }
 
     /** The writer has just found the message. */
     private void add(final StreamId id) {
         ending.add(id);
+        isEarly &= isRecent(groups);
         lowestEnding.merge(
                 new Batch(writer.consumerOfPending(), writer.deliveredMs()),
                 id,
@@ -90,7 +107,10 @@ public final class BatchRenewal {
         final PendingCursor pending = groups.pending();
         final StreamId start = Collections.min(ending, StreamId::compare);
         boolean has = most > 0 && pending.seekRun(start, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
-        for (; has && later.size() < most; has = pending.nextRun()) {
+        for (int runs = 0; has && later.size() < most; runs++, has = pending.nextRun()) {
+            if (isEarly && runs == EARLY_SEARCH_RUNS) {
+                return new IdList(); // Renewing only some would split the delivery.
+            }
             final StreamId lowest = lowestEnding.get(new Batch(pending.consumer(), pending.deliveredMs()));
             if (lowest != null && groups.stateOf(pending) == PendingState.IN_FLIGHT) {
                 addRun(lowest, pending, later);
