@@ -96,7 +96,7 @@ final class MembershipMistakesIT {
         }
     }
 
-    /** A restored member is blank. Until it campaigns, only the cluster ID in its handshake tells of its log. */
+    /** A restored member is blank. Until it campaigns, the others take it for an empty one. */
     @Test
     void emptyNodesDoNotBootstrapBesideARestoredMember() {
         bootstrap(1, 2, 3);
@@ -110,10 +110,10 @@ final class MembershipMistakesIT {
         List.of(1, 2).forEach(this::startEmptyAndEager);
 
         assertEquals(clusterId, cluster.status(cluster.awaitLeader()).get("cluster_id"));
-        // The restored member may win even if the empty ones try.
+        // The restored member could still win after they had tried, but it refuses even their pre-votes.
         for (final int id : List.of(1, 2)) {
             final String output = cluster.node(id).output();
-            assertTrue(output.lastIndexOf("role=pre-candidate term=0") < output.lastIndexOf("start node="), output);
+            assertTrue(output.lastIndexOf("role=candidate") < output.lastIndexOf("start node="), output);
         }
     }
 
