@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface PathListing {
     PathListing EMPTY = () -> new Result(List.of(), null);
 
-    /** @param failure why the paths could not be listed; null if they could */
+    /** The paths, or why they could not be listed. */
     record Result(List<String> paths, @Nullable String failure) {}
 
     /** Returns null until the listing has ended. */

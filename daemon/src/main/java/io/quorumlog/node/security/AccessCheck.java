@@ -7,11 +7,13 @@ import io.quorumlog.node.config.Setting;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Refuses to start a node whose settings do not say who may use its ports. Refusing the clients instead would let a
  * rolling restart succeed, and then lock everybody out.
  */
+@NullMarked
 public final class AccessCheck {
     private final List<String> problems = new ArrayList<>();
     private final List<String> secureSettings = new ArrayList<>();
@@ -20,6 +22,8 @@ public final class AccessCheck {
     private AccessCheck() {}
 
     /**
+     * Checks both ports.
+     *
      * @param address the resolved address of both ports, because a name does not tell whether it is a loopback address
      * @throws ConfigException that names every missing setting
      */
