@@ -191,7 +191,7 @@ final class TrackedJobsModel {
             case RETRYING -> {
                 steps.put("deliver " + at, next -> next.set(at, State.RUNNING));
                 steps.put("late XJOBDONE " + at, next -> next.move(at, State.DONE));
-                steps.put("XACK " + at, next -> next.set(at, State.PASSED));
+                steps.put("purge " + at, next -> next.set(at, State.PASSED));
             }
             case RUNNING -> {
                 steps.put("fail " + at, next -> next.set(at, State.RETRYING));

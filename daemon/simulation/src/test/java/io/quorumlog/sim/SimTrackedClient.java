@@ -65,6 +65,8 @@ final class SimTrackedClient {
             queue.declaration().forEach(command -> send(new JobRequest(command)));
         } else if (random.percent(15)) {
             sendTransaction();
+        } else if (work.hasJob() && random.percent(5)) {
+            sendPurge();
         } else {
             for (int i = 0; i < REQUESTS_PER_STEP; i++) {
                 send(anyRequest());
@@ -116,6 +118,17 @@ final class SimTrackedClient {
         }));
     }
 
+    /** It is a transaction, so that the group never stays paused. */
+    private void sendPurge() {
+        final JobRequest acknowledgment = work.acknowledge();
+        send(new JobRequest("MULTI"));
+        send(new JobRequest("XGROUP PAUSE " + TrackedQueue.WITH_GROUP));
+        send(acknowledgment);
+        send(new JobRequest("XGROUP RESUME " + TrackedQueue.WITH_GROUP));
+        send(new JobRequest(
+                "EXEC", reply -> onReply(acknowledgment, SimWorker.values(reply).get(1))));
+    }
+
     private void send(final JobRequest request) {
         caller.send(request.text(), RequestWording.words(request.text(), null), reply -> onReply(request, reply));
     }
@@ -138,7 +151,7 @@ final class SimTrackedClient {
             return simulation.writerPlan().hasSmallTable() && !request.text().startsWith("XJOBDONE");
         }
         if (failure.text().contains("is a running tracked job")) {
-            return request.text().startsWith("XACK");
+            return request.text().startsWith("XACK") || request.text().equals("EXEC");
         }
         if (failure.text().contains("holds the outcomes")) {
             return request.text().startsWith("XADD") && !request.text().contains("IFLAST");

@@ -56,8 +56,8 @@ final class TrackedWork {
         });
     }
 
-    /** Without IFOWNER, it drops a job that has timed out, as a purge does. */
-    private JobRequest acknowledge() {
+    /** Without IFOWNER, it drops a job that was released, and in a paused group also one that has timed out. */
+    JobRequest acknowledge() {
         final String id = take();
         if (random.percent(50)) {
             return new JobRequest("XACK " + WITH_GROUP + " " + id);
