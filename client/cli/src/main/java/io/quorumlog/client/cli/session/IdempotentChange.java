@@ -13,7 +13,7 @@ public final class IdempotentChange {
 
     private IdempotentChange() {}
 
-    /** @throws UncertainException if no repeat has settled the outcome. */
+    /** Returns the reply, or throws {@link UncertainException} if no repeat has settled the outcome. */
     public static Reply send(final QuorumLogClient client, final byte[][] command) {
         try {
             return client.command(command);
