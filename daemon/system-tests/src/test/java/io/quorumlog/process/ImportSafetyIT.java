@@ -66,8 +66,8 @@ final class ImportSafetyIT {
     }
 
     @Test
-    void skippedStreamFailsUnlessItHasOrHasConsumedTheMessages() throws IOException {
-        final List<String> keys = List.of("drained", "consumed", "pending", "unread", "recreated", "busy", "other");
+    void skippedStreamFailsUnlessItHasTheMessages() throws IOException {
+        final List<String> keys = List.of("drained", "passed", "pending", "unread", "recreated", "busy", "other");
         for (final String key : keys) {
             Stream.of(1, 2, 3).forEach(id -> source.call("XADD", key, id, "f", "v"));
         }
@@ -76,8 +76,9 @@ final class ImportSafetyIT {
         for (final String command : List.of(
                 "XGROUP CREATE drained g $",
                 "XTRIM drained MAXLEN 0",
-                "XGROUP CREATE consumed g 2",
-                "XADD consumed MAXLEN 2 4 f v",
+                "XGROUP CREATE passed g 0",
+                "XTRIM passed MAXLEN 1",
+                "XREADGROUP GROUP g c NOACK STREAMS passed >",
                 "XGROUP CREATE pending g 1",
                 "XREADGROUP GROUP g c STREAMS pending >",
                 "XTRIM pending MAXLEN 1",
@@ -96,11 +97,14 @@ final class ImportSafetyIT {
         all.expect(
                 1,
                 ": 'busy' lacks 3 messages from 1-0 to 3-0, which its consumers may have finished;"
-                        + " 'other' lacks 3 messages from 1-0 to 3-0; 'pending' lacks 1 messages from 2-0 to 2-0;"
+                        + " 'drained' lacks 3 messages from 1-0 to 3-0, which its consumers may have finished;"
+                        + " 'other' lacks 3 messages from 1-0 to 3-0;"
+                        + " 'passed' lacks 2 messages from 1-0 to 2-0, which its consumers may have finished;"
+                        + " 'pending' lacks 2 messages from 1-0 to 2-0, 1 of which its consumers may have finished;"
                         + " 'recreated' lacks 3 messages from 1-0 to 3-0; 'unread' lacks 2 messages from 1-0 to 2-0. ");
         assertEquals(1L, target.call("XLEN", "b"));
 
-        source.call("DEL", "pending", "unread", "recreated", "busy", "other");
+        source.call("DEL", "drained", "passed", "pending", "unread", "recreated", "busy", "other");
         target.call("DEL", "b");
         run(redis.url(), "--finish", "--skip-existing", "--state", "rest").expect(0, "compared only 1 streams");
     }

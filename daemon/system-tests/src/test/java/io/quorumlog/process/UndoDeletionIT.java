@@ -32,6 +32,9 @@ final class UndoDeletionIT {
     /** The time of a retry is restored as a delay, which starts when the command arrives. */
     private static final double RETRY_SLACK_MS = 60_000;
 
+    /** A test deletes a reminder within this time. */
+    private static final long REMINDER_DELAY_MS = 3000;
+
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1).setting("initial-compaction", "on");
 
@@ -180,12 +183,12 @@ final class UndoDeletionIT {
         return IntStream.range(0, parts.length / 2)
                 .mapToObj(block -> parts[2 * block + 1]
                         .lines()
-                        .filter(line -> line.startsWith("scripts/client") && !line.contains(" backup "))
+                        .filter(line -> line.contains("scripts/client") && !line.contains(" backup "))
                         .collect(Collectors.joining("\n"))
+                        .replaceAll("scripts/client(?! --servers)", "$0 --servers " + cluster.servers())
                         .replace(
                                 "scripts/client",
-                                Version.ROOT.resolve("scripts/client").toAbsolutePath() + " --servers "
-                                        + cluster.servers() + " --timeout 60")
+                                Version.ROOT.resolve("scripts/client").toAbsolutePath() + " --timeout 60")
                         .replace("127.0.0.1:6600", spare.clientAddress(1)))
                 .toList();
     }
@@ -247,7 +250,7 @@ final class UndoDeletionIT {
                         "the producer", () -> client.call("DBSIZE").equals(2L));
                 final ToolRun first = shell(steps.get(0));
                 first.expect(1, "'orders' lacks 1000 messages from 1-0 to 1000-0");
-                first.expect(1, "not copied: the groups 'billing' of 'orders'");
+                first.expect(1, "XGROUP CREATE orders billing 1-");
                 assertFalse(first.output().contains("the same"), first.output());
                 shell(steps.get(1) + "\n" + steps.get(3).replace("DELIVERED", "300-0"))
                         .expect(0, "OK");
@@ -269,6 +272,114 @@ final class UndoDeletionIT {
             assertTrue(groups.contains("lag, " + expected.size()), groups);
             assertEquals(1000L, client.call("XLEN", "restored:orders"));
         }
+    }
+
+    private static void callAll(final RespClient client, final String... commands) {
+        for (final String command : commands) {
+            assertFalse(client.call((Object[]) command.split(" ", -1)) instanceof RespClient.Failure, command);
+        }
+    }
+
+    /**
+     * Adds two reminders to each schedule, and runs the commands before those are due. The spare node has the state from before the
+     * commands.
+     */
+    private void startSpareWithReminders(
+            final RespClient client, final List<String> schedules, final String... commands) throws IOException {
+        final long dueMs = System.currentTimeMillis() + REMINDER_DELAY_MS;
+        for (final String name : schedules) {
+            callAll(client, "XCFGSET " + name + " SCHEDULE at " + name + ":due");
+            callAll(client, "XADD " + name + " 1 n first at " + dueMs, "XADD " + name + " 2 n second at " + dueMs);
+        }
+        final String point = client.call("APPEND", "mark").toString();
+        callAll(client, commands);
+        final Path backup = cluster.directory().resolve("backup");
+        ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
+        restore(backup, "--before", point).expect(0, "");
+        spare.startAll();
+        ProcessCluster.untilTrue("the reminders' time", () -> System.currentTimeMillis() > dueMs);
+    }
+
+    private ToolRun importMatching(final String pattern, final String... flags) throws IOException {
+        final List<String> arguments = new ArrayList<>(List.of("import", "redis://" + spare.clientAddress(1)));
+        arguments.addAll(List.of("--state", cluster.directory().resolve("state").toString()));
+        arguments.addAll(List.of("--skip-existing", "--match", pattern));
+        arguments.addAll(List.of(flags));
+        return ToolRun.client(cluster, "", arguments.toArray(String[]::new));
+    }
+
+    private static void awaitLength(final RespClient client, final String stream, final long length) {
+        ProcessCluster.untilTrue(stream, () -> client.call("XLEN", stream).equals(length));
+    }
+
+    @Test
+    void manualGetsOverdueRemindersToTheirQueue() throws IOException {
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            startSpareWithReminders(client, List.of("reminders"), "DEL reminders", "XADD reminders * n new at +1h");
+            final List<String> steps = stepsOfTheManual();
+            shell(steps.get(0)).expect(1, "'reminders' lacks 2 messages from 1-0 to 2-0");
+
+            shell(steps.get(4).replace("FIRST LAST", "1-0 2-0")).expect(0, "");
+
+            assertEquals(0L, client.call("EXISTS", "restored:reminders:due"));
+            awaitLength(client, "reminders:due", 2);
+            assertEquals(List.of("first", "second"), values(client.call("XRANGE", "reminders:due", "-", "+")));
+            assertEquals(List.of("new"), values(client.call("XRANGE", "reminders", "-", "+")));
+        }
+    }
+
+    @Test
+    void remindersCountAsMissingUnlessTheyHaveMoved() throws IOException {
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            callAll(client, "XADD gone 1 f v");
+            startSpareWithReminders(client, List.of("moved", "trimmed"), "DEL gone", "XTRIM trimmed MAXLEN 1");
+            awaitLength(client, "moved:due", 2);
+            awaitLength(client, "trimmed:due", 1);
+
+            importMatching("[gm]*", "--finish").expect(0, "compared only 1 streams");
+            importMatching("trimmed", "--finish")
+                    .expect(1, "'trimmed' lacks 1 messages from 1-0 to 1-0, which it may have moved or canceled");
+        }
+    }
+
+    @Test
+    void halfImportedStreamFailsWithTheCommandsThatCompleteIt() throws IOException {
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            callAll(client, "XADD s 1 f done", "XADD s 2 f pending", "XADD s 3 f unread", "XADD gone 1 f v");
+            callAll(client, "XGROUP CREATE s g 1", "XREADGROUP GROUP g c COUNT 1 STREAMS s >");
+            callAll(client, "XGROUP CREATE s late 0", "XGROUP POLICY s g REDELIVER 3600000");
+            callAll(client, "XGROUP CREATE empty g 0 MKSTREAM");
+            startSpareWithReminders(client, List.of("later"), "FLUSHALL", "XADD empty * f new");
+            importMatching("[sl]*").expect(0, "copied 5 new");
+            callAll(client, "XADD s * f new", "XADD later * n new at 0", "XGROUP CREATE s late $");
+
+            final ToolRun run = importMatching("*", "--finish");
+
+            run.expect(1, "lack groups or settings of the source: 'empty', 'later', 's'");
+            run.expect(1, "XCFGSET later SCHEDULE at later:due");
+            shell(run.output()
+                            .lines()
+                            .filter(line -> line.startsWith("  X"))
+                            .map(line -> Version.ROOT.resolve("scripts/client").toAbsolutePath() + " --servers "
+                                    + cluster.servers() + line)
+                            .collect(Collectors.joining("\n")))
+                    .expect(0, "OK");
+            awaitLength(client, "later:due", 3);
+            assertEquals(List.of("new", "pending", "unread"), values(readAll(client, "g")));
+            assertEquals(List.of("done", "new", "pending", "unread"), values(readAll(client, "late")));
+            assertTrue(client.call("XINFO", "CONFIG", "s", "g").toString().contains("3600000"), run.output());
+        }
+    }
+
+    private static Object readAll(final RespClient client, final String group) {
+        final List<?> streams = (List<?>) client.call("XREADGROUP", "GROUP", group, "c", "STREAMS", "s", ">");
+        return ((List<?>) streams.get(0)).get(1);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -152,6 +153,28 @@ final class UndoTrackedDeletionIT {
 
         assertEquals(1, number(queue.call("DBSIZE")));
         runImport("renamed", "--prefix", "r:").expect(0, "tracked: 2 unfinished");
+    }
+
+    @Test
+    void deadLettersComeBackAloneWhenTheQueueHasDrained() throws IOException {
+        queue.call("XCFGSET q TRIMACKED 0");
+        final List<String> ids = queue.addAll(List.of("dead", "done", "scheduled", "ready"));
+        backUp();
+        startSpare();
+        queue.call("DEL q:dead");
+        queue.call("XJOBDONE q workers " + queue.take());
+        queue.add("newer", "done");
+        ProcessCluster.untilTrue("TRIMACKED", () -> queue.length("q") == 0);
+
+        final ToolRun all = runImport("state", "--skip-existing", "--match", "q*");
+        final ToolRun one = runImport("state", "--skip-existing", "--match", "q:dead");
+
+        assertAll(
+                () -> all.expect(1, "run this again with --match 'q:dead'"),
+                () -> assertFalse(all.output().contains("streams with --prefix"), all.output()),
+                () -> one.expect(0, "tracked: 0 unfinished and 1 ended jobs of 'q'"),
+                () -> assertFalse(one.output().contains("not tracked"), one.output()));
+        assertEquals(List.of("dead", "done", "scheduled", "done"), queue.states(ids));
     }
 
     @Test

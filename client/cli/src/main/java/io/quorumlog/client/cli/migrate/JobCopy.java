@@ -4,7 +4,6 @@ import static io.quorumlog.client.streams.StreamReplies.array;
 
 import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.JobVerdict;
-import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -47,7 +47,7 @@ final class JobCopy {
     private final Server source;
     private final Server target;
     private final String prefix;
-    private final boolean isQueueCopied;
+    private final Set<String> copied;
 
     /** The unfinished jobs that the target does not have where the source does, by their IDs. */
     private final Map<String, ListedJob> missing = new HashMap<>();
@@ -55,22 +55,33 @@ final class JobCopy {
     private Tally unfinished = new Tally();
     private Tally ended = new Tally();
 
-    /** @param isQueueCopied false if the target has kept the queue's own stream, and so the times of its retries */
+    /** @param copied the streams of the copy. The target has kept the others, with their jobs and the times of their retries. */
     JobCopy(
             final Server source,
             final Server target,
             final SourceQueue queue,
             final String prefix,
-            final boolean isQueueCopied) {
+            final Set<String> copied) {
         this.source = source;
         this.target = target;
         this.queue = queue;
         this.prefix = prefix;
-        this.isQueueCopied = isQueueCopied;
+        this.copied = copied;
     }
 
     private String name() {
         return prefix + queue.name();
+    }
+
+    /** The summary leaves out the jobs of a stream that the target has kept, because those may have ended there. */
+    private Tally tallyOf(final ListedJob job, final Tally tally) {
+        final String stream = switch (job.place()) {
+            case SCHEDULED -> queue.schedule();
+            case QUEUE -> queue.name();
+            case DEAD -> Objects.requireNonNull(queue.deadLetters());
+            case OUTCOME -> queue.outcomes();
+        };
+        return copied.contains(stream) ? tally : new Tally();
     }
 
     void trackUnfinished() throws IOException {
@@ -84,7 +95,7 @@ final class JobCopy {
                     target.send(reply -> onUnfinished(job, JobVerdict.of(reply)), request(job, job.position()));
                 }
             }
-            if (isQueueCopied) {
+            if (copied.contains(queue.name())) {
                 RetryTimes.restore(page, target, name(), queue.group());
             }
         }
@@ -92,7 +103,7 @@ final class JobCopy {
         // Moves only go forward, so this order misses no job.
         followMoves(JobPlace.QUEUE, queue.name());
         followMoves(JobPlace.DEAD, Objects.requireNonNull(queue.deadLetters()));
-        missing.values().forEach(job -> unfinished.addUntracked(MISSING));
+        missing.values().forEach(job -> tallyOf(job, unfinished).addUntracked(MISSING));
     }
 
     private Object[] request(final ListedJob job, final String position) {
@@ -109,9 +120,10 @@ final class JobCopy {
             return;
         }
         missing.remove(job.id());
-        count(verdict, unfinished);
+        final Tally tally = tallyOf(job, unfinished);
+        count(verdict, tally);
         if (job.isLatest() && verdict.detail().equals("earlier")) {
-            unfinished.withoutKey.add(Server.shown(job.id()));
+            tally.withoutKey.add(Server.shown(job.id()));
         }
     }
 
@@ -129,7 +141,7 @@ final class JobCopy {
             return;
         }
         final RemoteStream copy = new RemoteStream(target, prefix + stream);
-        final Pages added = copy.messages(lastId(new RemoteStream(source, stream)), lastId(copy), Pages.MAX_COUNT);
+        final Pages added = copy.messages(new RemoteStream(source, stream).lastId(), copy.lastId(), Pages.MAX_COUNT);
         for (List<Reply> message = added.next(); !message.isEmpty(); message = added.next()) {
             final ListedJob job = missing.remove(ListedJob.claimedId(array(message.get(1), 2)));
             if (job != null) {
@@ -140,11 +152,6 @@ final class JobCopy {
         target.drain();
     }
 
-    private static MessageId lastId(final RemoteStream stream) throws IOException {
-        final RemoteStream.Counters counters = stream.counters();
-        return counters == null ? MessageId.ZERO : counters.lastId();
-    }
-
     /** A lack of room is no failure here, because a cluster may evict ended jobs at any time. */
     void trackEnded() throws IOException {
         ended = new Tally();
@@ -152,18 +159,18 @@ final class JobCopy {
         while (pages.hasNext()) {
             for (final ListedJob job : pages.next()) {
                 if (job.isTracked()) {
-                    target.sendUnchecked(this::onEnded, request(job, job.position()));
+                    target.sendUnchecked(reply -> onEnded(reply, tallyOf(job, ended)), request(job, job.position()));
                 }
             }
         }
         target.drain();
     }
 
-    private void onEnded(final Reply reply) throws IOException {
+    private void onEnded(final Reply reply, final Tally tally) throws IOException {
         if (reply instanceof Reply.Failure failure && failure.code().equals(NO_ROOM)) {
-            ended.addUntracked(NO_ROOM);
+            tally.addUntracked(NO_ROOM);
         } else {
-            count(JobVerdict.of(target.checked(reply, "XJOBTRACK", name())), ended);
+            count(JobVerdict.of(target.checked(reply, "XJOBTRACK", name())), tally);
         }
     }
 

@@ -7,10 +7,12 @@ import static io.quorumlog.client.streams.StreamReplies.value;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorumlog.client.streams.JobName;
+import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A job of the source, without its payload.
@@ -51,6 +53,10 @@ record ListedJob(String id, boolean isLatest, String position, long attempts, lo
 
     String key() {
         return id.substring(id.indexOf(':') + 1);
+    }
+
+    JobPlace place() {
+        return JobPlace.valueOf(position.substring(0, position.indexOf(':')).toUpperCase(Locale.ROOT));
     }
 
     String messageId() {

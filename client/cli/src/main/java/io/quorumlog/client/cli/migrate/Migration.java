@@ -7,13 +7,15 @@ import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.internal.ReplyParser;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -43,9 +45,10 @@ public final class Migration {
     private final Preflight preflight;
     private final TrackedCopy tracked;
     private final Findings gaps = new Findings();
+    private final MissingSetup missingSetup;
 
-    /** The skipped streams that have a gap. */
-    private final Set<String> incomplete = new HashSet<>();
+    /** The gaps of the skipped streams. */
+    private final Map<String, Gap> incomplete = new HashMap<>();
 
     private final Findings keptGroups = new Findings();
     private final Findings replacedGroups = new Findings();
@@ -80,6 +83,7 @@ public final class Migration {
         selection = new Selection(source, target, pattern, prefix, skipsExisting);
         names = selection.names;
         preflight = new Preflight(target);
+        missingSetup = new MissingSetup(prefix);
         tracked = new TrackedCopy(source, target, prefix);
     }
 
@@ -101,7 +105,7 @@ public final class Migration {
             });
             findGaps(state);
             retry(() -> tracked.select(selection, incomplete, state));
-            if (!tracked.hasQueues() && gaps.isEmpty()) {
+            if (!tracked.hasQueues() && gaps.isEmpty() && missingSetup.errors().isEmpty()) {
                 selection.requireStreams(path);
             }
 
@@ -135,6 +139,7 @@ public final class Migration {
                 summary.addAll(tracked.run(state, this::retry));
             }
         }
+        summary.addAll(missingSetup.summary());
         summary.forEach(report);
         requireComplete();
     }
@@ -143,16 +148,17 @@ public final class Migration {
     private void findGaps(CopyState state) throws IOException {
         for (String name : selection.skipped) {
             retry(() -> {
-                Gap gap = Gap.of(copier(name), MessageId.ZERO);
+                Gap gap = Gap.of(copier(name), MessageId.ZERO, moves(name));
                 if (!gap.isEmpty()) {
                     gaps.add(gap.describe());
-                    incomplete.add(name);
+                    incomplete.put(name, gap);
                 }
+                missingSetup.check(copier(name), state.streams.containsKey(name));
             });
         }
         for (String name : selection.finishedEarlier) {
             retry(() -> {
-                Gap gap = Gap.of(copier(name), state.streams.getOrDefault(name, MessageId.ZERO));
+                Gap gap = Gap.of(copier(name), state.streams.getOrDefault(name, MessageId.ZERO), moves(name));
                 if (!gap.isEmpty()) {
                     gaps.add(gap.describe());
                 }
@@ -160,14 +166,25 @@ public final class Migration {
         }
     }
 
+    /** Null unless the stream is a schedule. */
+    private @Nullable Moves moves(String name) throws IOException {
+        List<Reply> settings = source.clusterId == null
+                ? List.of()
+                : PolicyCopy.settings(copier(name).source());
+        return StreamReplies.optional(settings, "schedule-target") instanceof Reply.Bulk queue
+                ? new Moves(copier(Server.text(queue)))
+                : null;
+    }
+
     private void requireComplete() {
         List<String> errors = new ArrayList<>(tracked.errors());
         if (!gaps.isEmpty()) {
             errors.add("the skipped streams on " + target.name + " lack messages of " + source.name + ": "
                     + gaps.join("; ")
-                    + ". To get those back, copy the streams under other names with --match and --prefix, as \"Undo a deletion\" in"
-                    + " the manual shows. If you don't need them, leave the streams out with --match");
+                    + ". To get those back, follow \"If a stream exists again\" in the manual; any that were finished then run again."
+                    + " If you don't need them, leave the streams out with --match");
         }
+        errors.addAll(missingSetup.errors());
         if (!errors.isEmpty()) {
             throw new StreamException(String.join(". Also, ", errors));
         }
@@ -309,9 +326,8 @@ public final class Migration {
             if (target.clusterId != null) {
                 target.call(words.toArray());
             } else {
-                lostSettings.add(Server.shown(words.stream()
-                        .map(word -> word instanceof Reply.Bulk bulk ? Server.text(bulk) : word.toString())
-                        .collect(Collectors.joining(" "))));
+                lostSettings.add(
+                        Server.shown(words.stream().map(PolicyCopy::text).collect(Collectors.joining(" "))));
             }
         }
     }

@@ -87,6 +87,11 @@ final class PolicyCopy {
         return count;
     }
 
+    /** A word of one of these commands. */
+    static String text(final Object word) {
+        return word instanceof Reply.Bulk bulk ? Server.text(bulk) : word.toString();
+    }
+
     private static GroupCounts state(final RemoteStream source, final String group) throws IOException {
         return GroupCounts.of(source.server().call("XINFO", "WAITING", source.key(), group, "FULL"));
     }

@@ -12,6 +12,8 @@ import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,25 @@ record RemoteStream(Server server, String key) {
         return describe("GROUPS").stream()
                 .map(map -> Server.text(value(map, "name")))
                 .toList();
+    }
+
+    /** For each group, the ID up to which it has acknowledged or skipped all messages. */
+    Map<String, MessageId> finishedUpTo() throws IOException {
+        final Map<String, MessageId> limits = new TreeMap<>();
+        for (final List<Reply> group : describe("GROUPS")) {
+            final String name = Server.text(value(group, "name"));
+            final MessageId delivered = id(value(group, "last-delivered-id"));
+            final List<Reply> oldest = pending(name).next();
+            final boolean isPending = !oldest.isEmpty() && !Pages.id(oldest).isAfter(delivered);
+            limits.put(name, isPending ? Pages.id(oldest).previous() : delivered);
+        }
+        return limits;
+    }
+
+    /** Zero if it does not exist. */
+    MessageId lastId() throws IOException {
+        final Counters counters = counters();
+        return counters == null ? MessageId.ZERO : counters.lastId();
     }
 
     long ttlMs() throws IOException {

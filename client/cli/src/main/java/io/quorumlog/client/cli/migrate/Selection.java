@@ -27,6 +27,7 @@ final class Selection {
     private final String prefix;
     private final boolean skipsExisting;
     private final Set<String> heldBack = new TreeSet<>();
+    private final Findings holdBackAdvice = new Findings();
     private Set<String> onSource = Set.of();
 
     Selection(
@@ -54,10 +55,25 @@ final class Selection {
         names.removeAll(heldBack);
     }
 
-    /** Leaves out those of a tracked queue's streams that this run would copy. */
-    void holdBack(final List<String> streams) {
-        streams.stream().filter(names::contains).forEach(heldBack::add);
-        names.removeAll(heldBack);
+    /**
+     * Leaves out those of a tracked queue's streams that this run would copy.
+     *
+     * @param mayBeFinished whether the queue may have finished all messages that its other streams lack
+     */
+    void holdBack(final List<String> streams, final boolean mayBeFinished) {
+        final List<String> held = streams.stream().filter(names::contains).toList();
+        if (held.isEmpty()) {
+            return;
+        }
+        heldBack.addAll(held);
+        names.removeAll(held);
+        final String advice = mayBeFinished
+                ? " that may have been finished. Unless that stream was deleted or trimmed too, run this again with "
+                        + (held.size() == 1 ? "--match " + Findings.ofNames(held) : "a --match for only these")
+                        + ", because a copy of the whole queue would run the finished jobs again"
+                : "; copy all of its streams with --prefix, which also runs the jobs again that have ended since";
+        holdBackAdvice.add("not copied: " + Findings.ofNames(held)
+                + ", because another stream of their tracked queue lacks messages" + advice);
     }
 
     boolean leavesOutStreams() {
@@ -114,7 +130,7 @@ final class Selection {
         }
         if (names.isEmpty() && !skipped.isEmpty()) {
             throw new StreamException("nothing is left to copy, because " + target.name
-                    + " has every stream already; delete them there, or use --prefix");
+                    + " has every stream already; to copy them under other names, use --prefix");
         }
     }
 
@@ -162,29 +178,11 @@ final class Selection {
             lines.add("not copied: " + skipped.size() + " streams that the target has already: "
                     + Findings.ofNames(skipped));
         }
-        final Findings groups = groupsOnlyOnSource();
-        if (!groups.isEmpty()) {
-            lines.add("not copied: the groups " + groups.join(", "));
-        }
-        if (!heldBack.isEmpty()) {
-            lines.add(
-                    "not copied: " + Findings.ofNames(heldBack)
-                            + ", because another stream of their tracked queue lacks messages; copy all of its streams with --prefix");
-        }
+        lines.addAll(holdBackAdvice.lines());
         final long others = StreamReplies.number(source.call("DBSIZE")) - onSource.size();
         if (others > 0) {
             lines.add("not copied: " + others + " keys that are not streams, or do not match");
         }
         return lines;
-    }
-
-    private Findings groupsOnlyOnSource() throws IOException {
-        final Findings groups = new Findings();
-        for (final String name : skipped) {
-            final List<String> wanted = new ArrayList<>(new RemoteStream(source, name).groupNames());
-            wanted.removeAll(new RemoteStream(target, prefix + name).groupNames());
-            wanted.forEach(group -> groups.add(Server.shown(group) + " of " + Server.shown(prefix + name)));
-        }
-        return groups;
     }
 }

@@ -4,12 +4,12 @@ import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Keeps jobs tracked between two clusters. Once the streams are finished, it gives the target's queues the setting JOBS, and tracks their
@@ -38,20 +38,24 @@ final class TrackedCopy {
     /**
      * Chooses the queues that have a stream in the copy. It fails, before anything is copied, if the target could not track one of them.
      *
-     * @param incomplete the skipped streams that lack messages. A queue with one must be copied whole under another name, so copying its
+     * @param incomplete the gaps of the skipped streams. A queue with one must be copied whole under another name, so copying its
      *     other streams now would run their jobs twice.
      */
-    void select(final Selection selection, final Set<String> incomplete, final CopyState state) throws IOException {
+    void select(final Selection selection, final Map<String, Gap> incomplete, final CopyState state)
+            throws IOException {
         queues.clear();
         if (source.clusterId == null || target.clusterId == null) {
             return;
         }
         final List<SourceQueue> complete = new ArrayList<>();
         for (final SourceQueue queue : SourceQueue.findAll(source)) {
-            if (Collections.disjoint(queue.streams(), incomplete)) {
+            final List<Gap> gaps = queue.streams().stream()
+                    .flatMap(name -> Stream.ofNullable(incomplete.get(name)))
+                    .toList();
+            if (gaps.isEmpty()) {
                 complete.add(queue);
             } else {
-                selection.holdBack(queue.streams());
+                selection.holdBack(queue.streams(), gaps.stream().allMatch(Gap::mayBeNormal));
             }
         }
         copied = selection.ofAllRuns();
@@ -85,7 +89,7 @@ final class TrackedCopy {
     List<String> run(final CopyState state, final Retrier retrier) throws IOException {
         final List<JobCopy> copies = new ArrayList<>();
         for (final SourceQueue queue : queues.values()) {
-            final JobCopy jobs = new JobCopy(source, target, queue, prefix, copied.contains(queue.name()));
+            final JobCopy jobs = new JobCopy(source, target, queue, prefix, copied);
             if (succeeds(queue, retrier, () -> enable(queue)) && succeeds(queue, retrier, jobs::trackUnfinished)) {
                 copies.add(jobs);
             }
