@@ -1,11 +1,13 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.CHANGING;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.SOURCES;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.STEADY;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.TARGET;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.SchedulesKeepTheirTimes;
+import java.util.List;
 
 /** Once faults end, due messages move, also those for a deleted schedule, and the rows of an ended schedule are removed. */
 final class ScheduleLiveness {
@@ -33,13 +35,23 @@ final class ScheduleLiveness {
             simulation.comeToRest();
             simulation.await("a message for a deleted schedule does not move", () -> rule.count(STEADY) == 0);
         }
-        // Below this level, a deleted schedule stays as an empty stream.
-        if (simulation.leader().log().level() < Level.NEWEST) {
-            SOURCES.forEach(source -> call("XCFGSET " + source + " SCHEDULE OFF", client, simulation));
-        }
-        call("DEL " + String.join(" ", SOURCES) + " " + TARGET, client, simulation);
+        remove(List.of(CHANGING, STEADY, TARGET), client, simulation);
         simulation.await("the rows of deleted schedules stay", () -> !rule.hasRows());
         simulation.comeToRest();
+    }
+
+    /** Removes streams for good. Below the newest level, DEL alone leaves a schedule as an empty stream with its setting. */
+    static void remove(final List<String> streams, final SimStreamClient client, final Simulation simulation) {
+        call("DEL " + String.join(" ", streams), client, simulation);
+        if (simulation.leader().log().level() >= Level.NEWEST) {
+            return;
+        }
+        for (final String stream : streams) {
+            if (simulation.invariants().streams().names().contains(stream)) {
+                call("XCFGSET " + stream + " SCHEDULE OFF", client, simulation);
+                call("DEL " + stream, client, simulation);
+            }
+        }
     }
 
     static void call(final String request, final SimStreamClient client, final Simulation simulation) {

@@ -116,8 +116,7 @@ final class SimKeyClient {
             }
             awaitRuns();
         }
-        ScheduleLiveness.call(
-                "DEL " + SOURCE + " " + TARGET, simulation.streamClientAt(simulation.leader()), simulation);
+        ScheduleLiveness.remove(List.of(SOURCE, TARGET), simulation.streamClientAt(simulation.leader()), simulation);
         simulation.await("the rows of deleted keys stay", () -> !rule.hasRows());
         simulation.comeToRest();
     }

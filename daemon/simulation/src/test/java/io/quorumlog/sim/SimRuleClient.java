@@ -156,7 +156,7 @@ final class SimRuleClient {
         }
         if (invariant.hasSource()) {
             final SimStreamClient client = simulation.streamClientAt(simulation.leader());
-            ScheduleLiveness.call("DEL " + SOURCE + " " + TARGET + " " + OUTCOMES, client, simulation);
+            ScheduleLiveness.remove(List.of(SOURCE, TARGET, OUTCOMES), client, simulation);
             simulation.comeToRest();
         }
     }

@@ -64,7 +64,7 @@ final class SimTrackedJobs {
         if (!rule.history().jobs().isEmpty()) {
             lookUpAll(client);
         }
-        ScheduleLiveness.call("DEL " + String.join(" ", TrackedQueue.streams()), client, simulation);
+        ScheduleLiveness.remove(TrackedQueue.streams(), client, simulation);
         simulation.comeToRest();
     }
 
