@@ -152,7 +152,8 @@ final class ScriptSettingsIT extends ScriptFixture {
                 "QUORUMLOG_TLS_CA", signer.ca().toString(),
                 "QUORUMLOG_TLS_CERT", node.cert().toString(),
                 "QUORUMLOG_TLS_KEY", node.key().toString(),
-                "QUORUMLOG_TLS_CLIENTS", "only");
+                "QUORUMLOG_TLS_CLIENTS", "only",
+                "QUORUMLOG_TLS_PEERS", "only");
         environment.putAll(settings);
         final Outcome started = run(List.of("cluster", "start", "1"));
         assertEquals(0, started.status(), started.output());

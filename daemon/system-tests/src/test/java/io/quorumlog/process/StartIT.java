@@ -118,7 +118,7 @@ final class StartIT {
                 + ":" + FreePorts.next() + ",3=node-2:" + peerPort + ":" + clientPort;
 
         try (NodeProcess node = start(3, members)) {
-            ProcessCluster.untilTrue("the node to run", () -> node.output().contains(" role=pre-candidate "));
+            ProcessCluster.untilTrue("the node to run", () -> node.output().contains(" bootstrap=blocked "));
             if (isElsewhere) {
                 ProcessCluster.untilTrue("a warning", () -> !node.endLines().isEmpty());
                 final String line = node.endLines().get(0);
@@ -136,7 +136,7 @@ final class StartIT {
     void anAddressOfAnotherMachineIsNamedWithTheSettingItComesFrom() {
         final String member = "1=192.0.2.1:" + peerPort;
 
-        final String line = refusal(1, member + ":" + clientPort);
+        final String line = refusal(1, member + ":" + clientPort, "--anonymous", "any", "--tls-peers", "off");
 
         assertTrue(line.contains("192.0.2.1:" + peerPort), line);
         assertTrue(line.contains("cluster (" + member + ")"), line);
