@@ -34,6 +34,7 @@ final class OldFilesIT {
             "XGROUP CREATECONSUMER orders ledger bob",
             "XADD own1 MAXLEN 5 * f v",
             "XCFGSET own1 SCHEDULE at invoices:eu",
+            "XCFGSET own1 SCHEDULE OFF",
             "DEL own1");
 
     private static final List<String> REFUSED = List.of(
