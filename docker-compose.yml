@@ -13,7 +13,6 @@ x-node: &node
 x-environment: &environment
   # Peers know a node by its service's name, clients by the port published below.
   QUORUMLOG_CLUSTER: "1=node1:5500/localhost:6500,2=node2:5500/localhost:6501,3=node3:5500/localhost:6502"
-  QUORUMLOG_INITIAL_COMPACTION: auto
   # The network is trusted, because only these services are on it, and the ports below are published only on loopback.
   # To publish them elsewhere, replace these two settings with those of docs/operate/security.md.
   QUORUMLOG_ANONYMOUS: any

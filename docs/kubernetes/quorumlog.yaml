@@ -80,8 +80,6 @@ spec:
         - name: quorumlog
           image: registry.example.com/quorumlog:0.11.0
           env:
-            - name: QUORUMLOG_INITIAL_COMPACTION
-              value: auto
             - name: QUORUMLOG_NODE_ID
               valueFrom:
                 fieldRef:

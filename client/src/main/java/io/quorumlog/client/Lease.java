@@ -95,7 +95,7 @@ public final class Lease {
     }
 
     /**
-     * Appends an entry to the plain log. Prefer {@link #add}, because a plain entry stops compaction until it is trimmed.
+     * Appends an entry to the plain log.
      *
      * @throws LeaseLostException if the lease is lost
      */

@@ -11,6 +11,7 @@ import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.HostPort;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.config.Setting;
+import io.quorumlog.state.Compaction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ final class NodeConfigTest {
         assertEquals(50, config.heartbeatMs());
         assertEquals(300, config.electionTimeoutMs());
         assertEquals(1_048_576, config.maxEntryBytes());
+        assertEquals(Compaction.AUTO, config.initialCompaction());
         assertFalse(config.isSpinning());
         assertNull(config.http());
         assertNull(config.trace());

@@ -68,7 +68,7 @@ public enum Setting {
                     + " members (0: off)"),
     INITIAL_COMPACTION(
             "off|auto|on",
-            "off",
+            "auto",
             "whether a new cluster reclaims the space of deleted messages: never, when a disk runs low, or always;"
                     + " the command COMPACTION changes it later"),
     GATHERING(

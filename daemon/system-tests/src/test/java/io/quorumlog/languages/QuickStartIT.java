@@ -67,7 +67,7 @@ final class QuickStartIT {
     void readmesTailStateMachineAndJobWorkWithoutTheFirstLeader() throws IOException {
         run(inReadme("(?s)```\n(.*?)```"));
         final String transcript = inReadme("(?s)```console\n(.*?)```");
-        // One shell also removes the cluster, because only that shell knows its tail as $!.
+        // One shell also stops the cluster, because only that shell knows its tail as $!.
         final RunningProgram shell = RunningProgram.start(clone, environment, "sh", "-ec", """
                 exec 2>>errors
                 %s
@@ -96,7 +96,7 @@ final class QuickStartIT {
         Files.createFile(clone.resolve("finished"));
         shell.awaitEnd();
         assertEquals(0, shell.exitStatus());
-        assertFalse(Files.exists(clone.resolve("data")));
+        assertTrue(Files.exists(clone.resolve("data")));
     }
 
     @Test

@@ -18,7 +18,7 @@ final class CompactionIT {
     private static final int MESSAGES_PER_MIB = 16;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("initial-compaction", "auto");
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     private int writtenMib;
 

@@ -186,7 +186,6 @@ final class ScriptSettingsIT extends ScriptFixture {
                 settings.put(each.substring(0, each.indexOf('=')), each.substring(each.indexOf('=') + 1));
             }
         }
-        assertEquals("auto", settings.remove("QUORUMLOG_INITIAL_COMPACTION"));
         return settings;
     }
 

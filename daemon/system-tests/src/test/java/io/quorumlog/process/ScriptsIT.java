@@ -33,7 +33,6 @@ final class ScriptsIT extends ScriptFixture {
         assertTrue(started.output().contains("leads"), started.output());
         assertTrue(started.output().contains(" append hello "), started.output());
         assertTrue(started.output().contains(" web             # open the web console\n"), started.output());
-        assertTrue(started.output().contains("One plain entry stops compaction"), started.output());
         assertTrue(started.output().endsWith(" scripts/cluster wipe\n"), started.output());
         assertEquals(
                 3,

@@ -71,7 +71,6 @@ final class NodeLauncher {
         StringBuilder script = new StringBuilder("unset QUORUMLOG_USER QUORUMLOG_PASSWORD QUORUMLOG_TLS\n");
         Environment.JVM_OPTIONS.forEach(name -> script.append("unset " + Environment.HIDDEN_PREFIX + name + "\n"));
         variables.forEach((name, value) -> script.append("export " + name + "=" + ShellSyntax.quote(value) + "\n"));
-        script.append("export QUORUMLOG_INITIAL_COMPACTION=\"${QUORUMLOG_INITIAL_COMPACTION:-auto}\"\n");
         return script.toString();
     }
 

@@ -67,7 +67,6 @@ record StartCommand(Installation installation, Environment environment, Terminal
         out.println("  " + client + " xadd demo '*' text hello");
         out.println("  " + client + " xrange demo");
         out.println("  " + client + " web             # open the web console");
-        out.println("One plain entry stops compaction until it is trimmed, so do not keep a trial cluster.");
         out.println("To stop this cluster and delete its data, run: scripts/cluster wipe");
     }
 }
