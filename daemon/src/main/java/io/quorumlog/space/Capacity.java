@@ -4,6 +4,8 @@ import io.quorumlog.codec.command.DiskUse;
 
 /** One member's disk and memory, and the free space at which each kind of write stops there. */
 final class Capacity {
+    static final long NO_REQUEST = -1;
+
     private static final long MIB = 1 << 20;
     /** Space is reclaimed one file at a time, so a file takes at most this fraction of a small disk. */
     private static final int FILES_PER_DISK = 32;
@@ -44,8 +46,21 @@ final class Capacity {
     long offeredNs;
     long offeredAtIndex = -1;
 
+    // The match index at which a voter has asked for space, because of either retention setting.
+    long belowFreeBytesAt = NO_REQUEST;
+    long overSizeLimitAt = NO_REQUEST;
+    boolean isNearlyFull;
+    /** Whether a member without a vote has reported that its disk is too small for the log. */
+    boolean lacksSpace;
+
     Capacity(final int member) {
         this.member = member;
+    }
+
+    void forgetRequests() {
+        belowFreeBytesAt = NO_REQUEST;
+        overSizeLimitAt = NO_REQUEST;
+        isNearlyFull = false;
     }
 
     long fileBytes() {

@@ -14,17 +14,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the members' free disk space and table limits. A write needs space on the leader and on a majority of the
- * voters.
+ * Tracks how full each member's disk is, and the members' table limits. A write needs space on the leader and on a
+ * majority of the voters. Only voters can ask for space. A learner with too little space is not promoted, because it
+ * would then cause trims.
  */
 final class MemberCapacity {
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
     private static final long MAX_SPARE_BYTES = 4L << 30;
+    /** A disk is nearly full with less than this fraction free, and less than {@link #NEARLY_FULL_BYTES}. */
+    private static final int NEARLY_FULL_SHARE = 10;
+
+    private static final long NEARLY_FULL_BYTES = 1L << 30;
     private static final long OFFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
@@ -64,14 +70,23 @@ final class MemberCapacity {
     }
 
     void report(final AppendReply reply) {
-        reply.lowOnMemory(own.isLowOnMemory);
+        reply.diskNearlyFull(votes(own.member, reply) && isNearlyFull()).lowOnMemory(own.isLowOnMemory);
         if (log.checkpointStart() > 0 && own.diskBytes > 0) {
             reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, log.bytes());
         }
     }
 
+    boolean votes(final int member, final AppendReply reply) {
+        return directory.members().isVoter(member) && !reply.isBlank();
+    }
+
     void onReply(final int member, final AppendReply reply) {
         final Capacity report = reports.of(member);
+        final boolean votes = votes(member, reply);
+        report.belowFreeBytesAt = votes && reply.isDiskShort() ? reply.matchIndex() : Capacity.NO_REQUEST;
+        report.overSizeLimitAt = votes && reply.isOverSizeLimit() ? reply.matchIndex() : Capacity.NO_REQUEST;
+        report.isNearlyFull = votes && reply.isDiskNearlyFull();
+        report.lacksSpace = !votes && (reply.lacksSpace() || reply.isDiskShort() || reply.isOverSizeLimit());
         report.isLowOnMemory = reply.isLowOnMemory();
         report.currentUntilNs = nowNs + CURRENT_TIMEOUTS * host.electionTimeoutNs();
         report.term = reply.hasCapacity() ? reply.term() : 0;
@@ -102,8 +117,12 @@ final class MemberCapacity {
         return true;
     }
 
-    void onConnection(final int member) {
-        reports.of(member).currentUntilNs = Long.MIN_VALUE;
+    /** Outdates a member's report. A lack of space is remembered until the member is back. */
+    void onConnection(final int member, final boolean up) {
+        final Capacity report = reports.of(member);
+        report.currentUntilNs = Long.MIN_VALUE;
+        report.forgetRequests();
+        report.lacksSpace &= !up;
     }
 
     void onMembership() {
@@ -119,6 +138,10 @@ final class MemberCapacity {
             hasStreams = true;
             disk.allowReserve();
             log.limitFileBytes(own.fileBytes());
+        }
+        for (int i = 0; ledTerm == 0 && i < reports.size(); i++) {
+            reports.at(i).forgetRequests();
+            reports.at(i).lacksSpace = false;
         }
         known.clear();
         known.add(own);
@@ -197,6 +220,35 @@ final class MemberCapacity {
     /** Whether this process has seen a stream. A log of only plain entries has nothing to clean, and may fill its disks. */
     boolean hasStreams() {
         return hasStreams;
+    }
+
+    boolean lacksSpace(final int member) {
+        return reports.of(member).lacksSpace;
+    }
+
+    /** Whether this member's disk is nearly full. */
+    boolean isNearlyFull() {
+        return disk.isUsingReserve()
+                || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
+    }
+
+    boolean isAnyNearlyFull() {
+        for (int i = 0; i < reports.size(); i++) {
+            if (reports.at(i).isNearlyFull) {
+                return true;
+            }
+        }
+        return isNearlyFull();
+    }
+
+    /** A voter that has asked for space although it had the newest {@code TRIM}; 0 if there is none. */
+    int requester(final ToLongFunction<Capacity> askedAt, final boolean isOwnNeed) {
+        for (int i = 0; i < reports.size(); i++) {
+            if (askedAt.applyAsLong(reports.at(i)) >= log.trimming().trimIndex()) {
+                return reports.id(i);
+            }
+        }
+        return isOwnNeed && !log.trimming().isTrimPending() ? own.member : 0;
     }
 
     /** Whether any voter lacks the disk space for new messages. */

@@ -4,7 +4,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.Retained;
@@ -13,7 +12,6 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.stream.queue.PolicySweeper;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,8 +30,6 @@ final class Retention {
 
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLEANUP_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
-    /** How long a member on a full disk waits for a leader to free space before it stops. */
-    private static final long FULL_DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LONGEST_FILE_LIFE_MS = TimeUnit.DAYS.toMillis(1);
 
@@ -41,41 +37,46 @@ final class Retention {
     private final ReplicaLog log;
     private final DiskWait disk;
 
-    private final DiskPressure disks;
+    private final MemberCapacity capacity;
+    private final SizeRetention sizes;
     private final TrimHistory history;
     private final Expiry expiry;
+    private final LongSupplier heldForBackup;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
     private final long startedNs;
 
     private Retained limits = Retained.ALL;
     private boolean isWaiting;
     private long commandedBefore;
-    private LongSupplier copiedBytes = () -> 0;
-    private LongSupplier heldForBackup = () -> BackupHold.NONE;
-    private BooleanSupplier mayStayFull = () -> false;
     private long nextCheckNs;
     private long cleanedFirstIndex;
     private long unreadableBefore;
     private long cleanupNs;
-    private long fullDiskDeadlineNs;
-    private long watchedFirstIndex;
 
-    Retention(final SpaceHost host, final ReplicaLog log, final TrimHistory history, final long nowNs) {
+    Retention(
+            final SpaceHost host,
+            final ReplicaLog log,
+            final TrimHistory history,
+            final MemberCapacity capacity,
+            final LongSupplier copiedBytes,
+            final LongSupplier heldForBackup,
+            final long nowNs) {
         this.host = host;
         this.log = log;
         disk = new DiskWait(log.reader().reads());
 
         this.history = history;
-        disks = new DiskPressure(host.memberId(), log, host.diskSpace(), host.directory(), nowNs);
+        this.capacity = capacity;
+        this.heldForBackup = heldForBackup;
+        sizes = new SizeRetention(host, log, this, capacity, copiedBytes, nowNs);
         expiry = new Expiry(log, nowNs);
         startedNs = nowNs;
         nextCheckNs = nowNs + EVERY_NS;
-        fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
         updateLimits(nowNs);
     }
 
-    DiskPressure disks() {
-        return disks;
+    SizeRetention sizes() {
+        return sizes;
     }
 
     /** The limits to which all members have consented. */
@@ -93,16 +94,9 @@ final class Retention {
         return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
     }
 
-    /**
-     * @param copied returns the bytes that the cleaner has written to the untrimmed log
-     * @param staysWhenFull whether this member keeps running on a full disk, because a command can free that disk and
-     *     the other members could not accept writes without it
-     * @param held see {@link BackupHold#firstIndex}
-     */
-    void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull, final LongSupplier held) {
-        heldForBackup = held;
-        copiedBytes = copied;
-        mayStayFull = staysWhenFull;
+    /** Whether {@code retain-ms} has more to trim. */
+    boolean hasExpiredEntries() {
+        return expiry.hasBacklog();
     }
 
     /** The trim index of the last TRIM or ERASE command that this member has accepted. */
@@ -151,7 +145,6 @@ final class Retention {
      * @return whether a check was due
      */
     boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
-        disks.knownLimits(host.mostGenerous());
         if (nowNs < nextCheckNs && !disk.isDue()) {
             return false;
         }
@@ -159,11 +152,9 @@ final class Retention {
         expiry.onTime(nowNs, wallMs);
 
         if (raft.role() != RoleKind.LEADER) {
-            disks.forgetReports();
             expiry.cancelSearch();
         }
         updateLimits(nowNs);
-        watchFullDisk(raft, nowNs);
 
         if (log.level() >= Level.RETENTION) {
             prepareFiles(wallMs);
@@ -184,35 +175,8 @@ final class Retention {
         isWaiting = host.unknownMember() != 0
                 && host.mostGenerous().isLimited()
                 && nowNs - startedNs < UNKNOWN_MEMBER_WAIT_NS
-                && !disks.isAnyNearlyFull();
+                && !capacity.isAnyNearlyFull();
         limits = isWaiting ? Retained.ALL : host.mostGenerous();
-        disks.limits(limits);
-    }
-
-    /**
-     * Stops the node if its disk stays full and nothing can be deleted. Such a member accepts no appends, so it must
-     * give way to members with space.
-     */
-    private void watchFullDisk(final Raft raft, final long nowNs) {
-        final DiskSpace disk = host.diskSpace();
-        // A full leader blocks all appends, so routine trims that free no file do not extend its deadline.
-        final boolean isTrimming =
-                log.firstIndex() > watchedFirstIndex && (raft.role() != RoleKind.LEADER || expiry.hasBacklog());
-        watchedFirstIndex = log.firstIndex();
-        if (isTrimming
-                || disk.isDeleting()
-                || !disk.isUsingReserve()
-                || raft.leaderId() == Raft.NONE
-                || mayStayFull.getAsBoolean()) {
-            fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
-        } else if (nowNs >= fullDiskDeadlineNs) {
-            fullDiskDeadlineNs = Long.MAX_VALUE;
-            if (raft.role() != RoleKind.LEADER && log.refusesClientData()) {
-                host.onWarning("this member has no space for the entries that precede the next trim. Free"
-                        + " some space; or, if all other members are running and up to date, wipe this member");
-            }
-            host.onDiskFull();
-        }
     }
 
     /** Makes this member close its files early enough for the limits to delete them in time. */
@@ -225,42 +189,16 @@ final class Retention {
     }
 
     private void applyLimits(final Raft raft, final long nowNs) {
-        if (limits.bytes() > 0) {
-            final long first = firstIndexWithinLimit(raft);
-            if (isNew(raft, first)) {
-                trim(raft, first, TrimCause.RETAIN_BYTES, host.memberThatSets(Retained::bytes));
-            }
-        }
+        sizes.applyLimit(raft);
         final long unexpired = expiry.poll(limits.ms(), raft.commitIndex(), nowNs);
         if (isNew(raft, unexpired)) {
             trim(raft, unexpired, TrimCause.RETAIN_MS, host.memberThatSets(Retained::ms));
         }
-        final int lowOnSpace = disks.memberBelowFreeBytes();
-        final int overLimit = disks.memberOverSizeLimit();
-        if (lowOnSpace != 0 || overLimit != 0) {
-            final long first =
-                    lowOnSpace != 0 ? disks.step(nowNs) : log.trimming().trimIndexToFree(1, true);
-            if (isNew(raft, first)) {
-                trim(
-                        raft,
-                        first,
-                        lowOnSpace != 0 ? TrimCause.RETAIN_FREE_BYTES : TrimCause.RETAIN_BYTES,
-                        lowOnSpace != 0 ? lowOnSpace : overLimit);
-            }
-        }
+        sizes.serveRequests(raft, nowNs);
     }
 
-    /**
-     * The first index to keep under {@code retain-bytes}. The cleaner's copies do not count where they would push plain
-     * entries out of the log.
-     */
-    private long firstIndexWithinLimit(final Raft raft) {
-        final long first = log.trimming().firstIndexWithin(limits.bytes());
-        final boolean mayDeletePlain = isNew(raft, first) && log.lastClientIndex() >= log.nextFirstIndex();
-        return mayDeletePlain ? log.trimming().firstIndexWithin(limits.bytes() + copiedBytes.getAsLong()) : first;
-    }
-
-    private boolean isNew(final Raft raft, final long first) {
+    /** Whether a trim to this index would delete anything. */
+    boolean isNew(final Raft raft, final long first) {
         return Math.min(first, raft.commitIndex() + 1) > Math.max(log.firstIndex(), log.nextFirstIndex());
     }
 

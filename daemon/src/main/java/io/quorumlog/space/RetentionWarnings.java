@@ -54,7 +54,7 @@ final class RetentionWarnings {
     }
 
     private boolean isUnreachable() {
-        return retention.disks().isUnreachable(host.ownRetention().freeBytes());
+        return retention.sizes().isUnreachable(host.ownRetention().freeBytes());
     }
 
     private void warn(final long nowNs) {

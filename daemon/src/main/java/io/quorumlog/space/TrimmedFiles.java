@@ -30,17 +30,17 @@ final class TrimmedFiles {
     private final SpaceHost host;
     private final ReplicaLog log;
 
-    private final DiskPressure disks;
+    private final Retention retention;
     private long waitsSinceNs = NOT_WAITING;
     private long readSinceNs;
     private long streamsSinceNs = NOT_WAITING;
     private String keptFor = "";
 
-    TrimmedFiles(final SpaceHost host, final ReplicaLog log, final DiskPressure disks) {
+    TrimmedFiles(final SpaceHost host, final ReplicaLog log, final Retention retention) {
         this.host = host;
         this.log = log;
 
-        this.disks = disks;
+        this.retention = retention;
     }
 
     boolean waitsForLaterFiles() {
@@ -70,8 +70,8 @@ final class TrimmedFiles {
             return;
         }
         final boolean isLowOnSpace = (capacity.hasStreams() && capacity.room(DiskUse.MESSAGES) < 0)
-                || disks.isNearlyFull()
-                || disks.isBelowFreeBytes();
+                || capacity.isNearlyFull()
+                || retention.sizes().isBelowFreeBytes(retention.limits());
         waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
         final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
         final long read = Math.min(

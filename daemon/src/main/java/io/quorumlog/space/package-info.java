@@ -2,9 +2,9 @@
  * Manages disk space. A member uses only {@link io.quorumlog.space.SpaceManager}, and supplies a
  * {@link io.quorumlog.space.SpaceHost}.
  *
- * <p>{@code Retention} decides what a leader trims, from {@code Expiry} and {@code DiskPressure}, and
- * {@code TrimmedFiles} deletes a member's files. {@code MemberCapacity} knows the voters' disks. From that,
- * {@code CleaningPolicy} decides what to compact, and {@code DiskAdmission} decides which writes wait or fail.
+ * <p>{@code MemberCapacity} knows how full the members' disks are. From that, {@code CleaningPolicy} decides what to
+ * compact, and {@code DiskAdmission} decides which writes wait or fail. {@code Retention} decides what a leader trims,
+ * from {@code Expiry} and {@code SizeRetention}, and {@code TrimmedFiles} deletes a member's files.
  */
 @NullMarked
 package io.quorumlog.space;

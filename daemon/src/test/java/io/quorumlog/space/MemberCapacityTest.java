@@ -92,7 +92,7 @@ final class MemberCapacityTest {
         }
         followers.stream()
                 .filter(each -> each.report() == Report.RECONNECTED || each.report() == Report.DISCONNECTED)
-                .forEach(each -> capacity.onConnection(each.id()));
+                .forEach(each -> capacity.onConnection(each.id(), each.isConnected()));
         capacity.update(TERM, streams, 0, SECOND_NS);
         return capacity;
     }

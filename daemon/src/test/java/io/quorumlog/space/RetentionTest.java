@@ -24,6 +24,7 @@ import io.quorumlog.replica.NoEnvironment;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.replica.ScriptedSettings;
+import io.quorumlog.table.TableLimits;
 import io.quorumlog.warmup.FakeAddresses;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ class RetentionTest {
     private ScriptedSettings peers;
     private final long[] firstIndexes = new long[20];
     private Raft raft;
+    private MemberCapacity capacity;
     private Retention retention;
 
     private static ReplicaLog newLog(final MemoryRecordStream stream) {
@@ -97,7 +99,9 @@ class RetentionTest {
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
         peers = new ScriptedSettings(config, config(0, 0, 1), log, nobody, identity);
         directory = peers.directory;
-        retention = new Retention(peers.host, log, new TrimHistory(log, notices::add), nowNs);
+        capacity = new MemberCapacity(peers.host, log, TableLimits.DEFAULT);
+        retention = new Retention(
+                peers.host, log, new TrimHistory(log, notices::add), capacity, () -> 0, () -> BackupHold.NONE, nowNs);
         raft = new Raft(
                 new RaftConfig(1, Membership.of(1), HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
@@ -278,20 +282,18 @@ class RetentionTest {
 
     /** Member 3 answers that it has the whole log. */
     private void answer(final boolean needsRoom) {
-        retention
-                .disks()
-                .onReply(
-                        3,
-                        new AppendReply()
-                                .wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 3, 1)
-                                .matchIndex(log.lastIndex())
-                                .diskShort(needsRoom));
+        capacity.onReply(
+                3,
+                new AppendReply()
+                        .wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 3, 1)
+                        .matchIndex(log.lastIndex())
+                        .diskShort(needsRoom));
     }
 
     private boolean asksForSpace() {
         final AppendReply reply =
                 new AppendReply().wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 1, 1);
-        retention.disks().report(reply);
+        retention.sizes().report(reply);
         return reply.isDiskShort();
     }
 

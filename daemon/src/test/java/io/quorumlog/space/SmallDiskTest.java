@@ -8,6 +8,8 @@ import io.quorumlog.log.Retained;
 import io.quorumlog.replica.FakeDisk;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.replica.ScriptedSettings;
+import io.quorumlog.table.TableLimits;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -65,8 +67,10 @@ class SmallDiskTest {
     @CsvSource({"2,false,2", "2,true,0", "4,false,0"})
     void requestOfABlankMemberOrALearnerIsIgnored(final int id, final boolean isBlank, final int requester) {
         leader.ask("ADD 4 peer:4 client:4");
-        final DiskPressure disks = new DiskPressure(leader.id, leader.log, leader.disk, leader.replica.directory(), 0);
-        disks.limits(leader.retention);
+        final SpaceHost host = new ScriptedSettings(
+                        leader.config, leader.config, leader.log, leader.environment.parts(), new UnsafeBuffer(0, 0))
+                .host;
+        final MemberCapacity disks = new MemberCapacity(host, leader.log, TableLimits.DEFAULT);
 
         disks.onReply(
                 id,
@@ -75,7 +79,7 @@ class SmallDiskTest {
                         .blank(isBlank)
                         .diskShort(true));
 
-        assertEquals(requester, disks.memberBelowFreeBytes());
+        assertEquals(requester, disks.requester(report -> report.belowFreeBytesAt, false));
     }
 
     @Test

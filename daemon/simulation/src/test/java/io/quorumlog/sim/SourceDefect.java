@@ -304,7 +304,7 @@ enum SourceDefect implements KnownMistake {
             "a learner that is low on disk space makes the leader trim",
             Mix.of(OPERATOR_MISTAKES),
             Set.of("OnlyVotersCauseTrims"),
-            "space/DiskPressure.java",
+            "space/MemberCapacity.java",
             "directory.members().isVoter(member) && !reply.isBlank()",
             "!reply.isBlank()"),
     TRIM_FOR_A_BLANK_MEMBER(
@@ -312,7 +312,7 @@ enum SourceDefect implements KnownMistake {
             "a blank member that is low on disk space makes the leader trim",
             Mix.of(OPERATOR_MISTAKES),
             Set.of("OnlyVotersCauseTrims"),
-            "space/DiskPressure.java",
+            "space/MemberCapacity.java",
             "directory.members().isVoter(member) && !reply.isBlank()",
             "directory.members().isVoter(member)"),
     BOOTSTRAP_BY_A_MAJORITY(

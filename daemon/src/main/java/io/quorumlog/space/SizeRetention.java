@@ -1,0 +1,151 @@
+package io.quorumlog.space;
+
+import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.Retained;
+import io.quorumlog.metrics.TrimCause;
+import io.quorumlog.raft.Raft;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Applies {@code retain-bytes} and {@code retain-free-bytes}: when a member asks for space, and how far its leader trims.
+ *
+ * <p>A member asks for space only when it has deleted all that it may. Its request counts only if it had the newest
+ * {@code TRIM} by then, so a member that deletes slowly causes no more trimming than a quick one.
+ */
+final class SizeRetention {
+    /**
+     * If a nearly full disk has less free space than this, a log that exceeds {@code retain-bytes} is trimmed even if
+     * that deletes entries within the limit.
+     */
+    private static final long LAST_MOMENT_BYTES = 128L << 20;
+    /** Two trims that are at most this far apart are attributed to the same load. */
+    private static final long ONE_LOAD_NS = TimeUnit.SECONDS.toNanos(10);
+    /** A trim that follows another this soon shows that the earlier one has freed too little. */
+    private static final long SOON_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final SpaceHost host;
+    private final ReplicaLog log;
+    private final DiskSpace disk;
+    private final Retention retention;
+    private final MemberCapacity capacity;
+    private final LongSupplier copiedBytes;
+    private boolean isTooSmall;
+    private long stepNs;
+    private int newestFileAtStep;
+
+    /** Creates the rules of one member. {@code copiedBytes} is what the cleaner has written to the untrimmed log. */
+    SizeRetention(
+            final SpaceHost host,
+            final ReplicaLog log,
+            final Retention retention,
+            final MemberCapacity capacity,
+            final LongSupplier copiedBytes,
+            final long nowNs) {
+        this.host = host;
+        this.log = log;
+        disk = host.diskSpace();
+        this.retention = retention;
+        this.capacity = capacity;
+        this.copiedBytes = copiedBytes;
+        stepNs = nowNs - ONE_LOAD_NS;
+    }
+
+    /** Whether not even the deletion of the whole log would leave this much free. */
+    boolean isUnreachable(final long freeBytes) {
+        return freeBytes > 0
+                && (freeBytes >= disk.totalBytes()
+                        || (!disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes));
+    }
+
+    /** Whether the disk has less free space than {@code retain-free-bytes}, and deleting entries is the remedy. */
+    boolean isBelowFreeBytes(final Retained limits) {
+        final long wanted = limits.freeBytes();
+        if (wanted <= 0 || wanted >= disk.totalBytes() || disk.isDeleting()) {
+            return false;
+        }
+        // If other files make the value unreachable, entries are deleted only to keep the disk from filling.
+        return disk.isUsingReserve()
+                || (disk.freeBytes() < wanted && (!isUnreachable(wanted) || capacity.isNearlyFull()));
+    }
+
+    /**
+     * Whether the log exceeds {@code retain-bytes} on a disk that is about to fill. A log stays above that limit if its
+     * oldest files can be deleted only together with newer ones.
+     */
+    private boolean isOverSizeLimit(final Retained limits) {
+        return limits.bytes() > 0
+                && !disk.isDeleting()
+                && capacity.isNearlyFull()
+                && disk.freeBytes() < LAST_MOMENT_BYTES
+                && log.bytes() > limits.bytes();
+    }
+
+    /** Asks the leader for space, or tells it that this member would have to ask if it were promoted. */
+    void report(final AppendReply reply) {
+        final boolean votes = capacity.votes(host.memberId(), reply);
+        // A deletion hides a lack of space, so the last result is kept until the deletion is over.
+        isTooSmall = !votes
+                && ((isTooSmall && disk.isDeleting())
+                        || isBelowFreeBytes(host.mostGenerous())
+                        || isOverSizeLimit(host.mostGenerous())
+                        || disk.isAboutToFill());
+        final boolean mayAsk = votes && !log.trimming().isTrimPending();
+        reply.diskShort(mayAsk && isBelowFreeBytes(retention.limits()))
+                .overSizeLimit(mayAsk && isOverSizeLimit(retention.limits()))
+                .lacksSpace(isTooSmall);
+    }
+
+    /** Trims what exceeds {@code retain-bytes}. The cleaner's copies do not count where they would push plain entries out. */
+    void applyLimit(final Raft raft) {
+        final long limit = retention.limits().bytes();
+        if (limit > 0) {
+            long first = log.trimming().firstIndexWithin(limit);
+            if (retention.isNew(raft, first) && log.lastClientIndex() >= log.nextFirstIndex()) {
+                first = log.trimming().firstIndexWithin(limit + copiedBytes.getAsLong());
+            }
+            if (retention.isNew(raft, first)) {
+                retention.trim(raft, first, TrimCause.RETAIN_BYTES, host.memberThatSets(Retained::bytes));
+            }
+        }
+    }
+
+    /** Trims for a voter that needs space now. */
+    void serveRequests(final Raft raft, final long nowNs) {
+        if (log.nextFirstIndex() > Math.max(1, log.firstIndex())) {
+            return;
+        }
+        final Retained limits = retention.limits();
+        final int lowOnSpace = limits.freeBytes() > 0
+                ? capacity.requester(report -> report.belowFreeBytesAt, isBelowFreeBytes(limits))
+                : 0;
+        final int overLimit =
+                limits.bytes() > 0 ? capacity.requester(report -> report.overSizeLimitAt, isOverSizeLimit(limits)) : 0;
+        if (lowOnSpace != 0) {
+            trimIfNew(raft, step(nowNs), TrimCause.RETAIN_FREE_BYTES, lowOnSpace);
+        } else if (overLimit != 0) {
+            trimIfNew(raft, log.trimming().trimIndexToFree(1, true), TrimCause.RETAIN_BYTES, overLimit);
+        }
+    }
+
+    private void trimIfNew(final Raft raft, final long first, final TrimCause cause, final int member) {
+        if (retention.isNew(raft, first)) {
+            retention.trim(raft, first, cause, member);
+        }
+    }
+
+    /**
+     * The index to which the next trim for {@code retain-free-bytes} goes. A heavy load fills several files before a trim
+     * has freed space, so a trim frees as many files as were created since the previous one, and at least one.
+     */
+    private long step(final long nowNs) {
+        final long sinceNs = nowNs - stepNs;
+        final int begun = sinceNs < ONE_LOAD_NS ? log.newestFile() - newestFileAtStep : 0;
+        stepNs = nowNs;
+        newestFileAtStep = log.newestFile();
+        return log.trimming()
+                .trimIndexToFree(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), capacity.isAnyNearlyFull());
+    }
+}
