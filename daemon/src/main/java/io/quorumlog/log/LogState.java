@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.PlainTrimPoint;
+
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.log.format.IndexList;
@@ -253,6 +255,10 @@ public final class LogState {
 
     public TrimPoint trimmedBefore() {
         return machine.trimPoint();
+    }
+
+    public PlainTrimPoint plainTrimmedBefore() {
+        return machine.plainTrimPoint();
     }
 
     public CheckpointStart checkpoint() {

@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.codec.record.TrimEntry;
+
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
@@ -477,7 +479,8 @@ final class RecordWriter {
         final byte version = switch (kind) {
             case RecordKind.CLUSTER -> ClusterIdentity.recordVersion(source, offset, length);
             case RecordKind.LEVEL -> FeatureLevel.recordVersion(source, offset);
-            case RecordKind.MESSAGE -> MessageEntry.recordVersion(source, offset);
+            case RecordKind.MESSAGE, RecordKind.COPY -> MessageEntry.recordVersion(source, offset);
+            case RecordKind.TRIM -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, TrimEntry.recordVersion(length));
             case RecordKind.FILE_HEADER -> fileHeaderVersion();
             default -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, RecordKind.version(kind));
         };

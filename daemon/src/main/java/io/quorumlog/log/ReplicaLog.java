@@ -407,6 +407,21 @@ public final class ReplicaLog implements RaftLog {
         return state.trimmedBefore().newest();
     }
 
+    /** The committed index below which plain entries are deleted, at least 1. Those from there to {@link #firstIndex()} are carried. */
+    public long plainTrimPoint() {
+        return state.plainTrimmedBefore().value();
+    }
+
+    /** The plain trim point once all trim entries are committed. */
+    public long nextPlainTrimPoint() {
+        return state.plainTrimmedBefore().newest();
+    }
+
+    /** Whether a plain entry below this index is not deleted once all trim entries are committed. It may read the log. */
+    public boolean keepsPlainBelow(final long index) {
+        return nextPlainTrimPoint() < index && lastClientIndexAtMost(index - 1) >= nextPlainTrimPoint();
+    }
+
     /** The cluster's {@linkplain io.quorumlog.codec.record.Level feature level}, as far as known to be committed. */
     public int level() {
         return (int) state.level().value();

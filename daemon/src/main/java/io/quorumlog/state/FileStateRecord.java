@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * founders' ids (2 B each). Section 2 holds the start of the table's last checkpoint (8 B), and section 3 the index (8 B)
  * and payload of the last {@code MEMBERS} entry, if they exist. Section 4 holds {@link NeededFrom} (8 B) if it differs
  * from section 2. Section 5 holds the
- * {@link CompactionState} (8 B) if it was ever set. Readers skip unknown sections.
+ * {@link CompactionState} (8 B) if it was ever set, and section 6 the {@link PlainTrimPoint} (8 B) if it differs from
+ * {@code trimmedBefore}. Readers skip unknown sections.
  */
 public final class FileStateRecord {
     static final int CLUSTER_ID_HIGH_OFFSET = LogRecord.HEADER_LENGTH;
@@ -53,12 +54,13 @@ public final class FileStateRecord {
     static final int MEMBERSHIP_SECTION = 3;
     static final int NEEDED_FROM_SECTION = 4;
     static final int COMPACTION_SECTION = 5;
+    static final int PLAIN_TRIM_SECTION = 6;
 
     /** Bytes of the longest record that this program writes. */
     public static final int MAX_LENGTH = SECTIONS_OFFSET
-            + 5 * SECTION_HEADER_LENGTH
+            + 6 * SECTION_HEADER_LENGTH
             + Handshake.MAX_MEMBERS * SIZE_OF_SHORT
-            + 4 * SIZE_OF_LONG
+            + 5 * SIZE_OF_LONG
             + MembersEntry.MAX_LENGTH;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -67,6 +69,7 @@ public final class FileStateRecord {
     private long checkpointStart;
     private long neededFrom;
     private long compaction;
+    private long plainTrimmedBefore;
     private @Nullable Membership membership;
 
     /** Wraps a complete record whose checksum has been verified. */
@@ -76,6 +79,7 @@ public final class FileStateRecord {
         checkpointStart = 0;
         neededFrom = 0;
         compaction = 0;
+        plainTrimmedBefore = 0;
         membership = null;
         return this;
     }
@@ -105,6 +109,11 @@ public final class FileStateRecord {
                 checkpointStart = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
             } else if (buffer.getShort(at, LITTLE_ENDIAN) == COMPACTION_SECTION && sectionLength == SIZE_OF_LONG) {
                 compaction = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
+            } else if (buffer.getShort(at, LITTLE_ENDIAN) == PLAIN_TRIM_SECTION) {
+                if (sectionLength != SIZE_OF_LONG) {
+                    return false;
+                }
+                plainTrimmedBefore = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
             } else if (buffer.getShort(at, LITTLE_ENDIAN) == NEEDED_FROM_SECTION) {
                 if (sectionLength != SIZE_OF_LONG) {
                     return false;
@@ -162,6 +171,11 @@ public final class FileStateRecord {
 
     public long trimmedBefore() {
         return buffer.getLong(TRIMMED_BEFORE_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** See {@link PlainTrimPoint}. */
+    public long plainTrimmedBefore() {
+        return plainTrimmedBefore == 0 ? trimmedBefore() : plainTrimmedBefore;
     }
 
     /** See {@link CheckpointStart}. */

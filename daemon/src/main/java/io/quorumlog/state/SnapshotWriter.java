@@ -16,6 +16,7 @@ public final class SnapshotWriter {
     private int sections;
     private long checkpointStart;
     private long neededFrom;
+    private long plainTrimmedBefore;
     private long membershipIndex;
 
     /** Starts a new snapshot. */
@@ -35,6 +36,14 @@ public final class SnapshotWriter {
 
     void trimmedBefore(final long index) {
         buffer.putLong(FileStateRecord.TRIMMED_BEFORE_OFFSET, index, LITTLE_ENDIAN);
+    }
+
+    /** Must follow {@link #trimmedBefore}. */
+    void plainTrimmedBefore(final long index) {
+        if (index != view.trimmedBefore()) {
+            buffer.putLong(addSection(FileStateRecord.PLAIN_TRIM_SECTION, Long.BYTES), index, LITTLE_ENDIAN);
+        }
+        plainTrimmedBefore = index;
     }
 
     void cluster(final ClusterIdentity cluster) {
@@ -81,12 +90,13 @@ public final class SnapshotWriter {
         return offset;
     }
 
-    /** Returns true if a record has the same last client index, trim point, checkpoint, membership and level. */
+    /** Returns true if a record has the same last client index, trim points, checkpoint, membership and level. */
     public boolean agreesWith(final FileStateRecord record) {
         final Membership membership = record.membership();
         return (membership == null ? 0 : membership.index()) == membershipIndex
                 && record.lastClientIndex() == view.lastClientIndex()
                 && record.trimmedBefore() == view.trimmedBefore()
+                && record.plainTrimmedBefore() == plainTrimmedBefore
                 && record.checkpointStart() == checkpointStart
                 && record.neededFrom() == neededFrom
                 && record.level() == view.level();
@@ -108,6 +118,7 @@ public final class SnapshotWriter {
         cluster(cluster);
         level(source.level());
         trimmedBefore(source.trimmedBefore());
+        plainTrimmedBefore(source.plainTrimmedBefore());
         if (source.checkpointStart() > 0) {
             checkpointStart(source.checkpointStart());
             neededFrom(source.neededFrom());

@@ -11,12 +11,13 @@ public final class StateMachine {
     private final ClusterState cluster = new ClusterState();
     private final FeatureLevel level = new FeatureLevel();
     private final TrimPoint trimPoint = new TrimPoint();
+    private final PlainTrimPoint plainTrimPoint = new PlainTrimPoint();
     private final CheckpointStart checkpoint = new CheckpointStart();
     private final NeededFrom neededFrom = new NeededFrom();
     private final MembershipState membership = new MembershipState();
     private final CompactionState compaction = new CompactionState();
     private final StateComponent[] components = {
-        cluster, level, trimPoint, checkpoint, neededFrom, membership, compaction
+        cluster, level, trimPoint, plainTrimPoint, checkpoint, neededFrom, membership, compaction
     };
 
     /** Returns true if startup must read an entry of this kind, because the file headers do not record its effect. */
@@ -68,6 +69,10 @@ public final class StateMachine {
 
     public TrimPoint trimPoint() {
         return trimPoint;
+    }
+
+    public PlainTrimPoint plainTrimPoint() {
+        return plainTrimPoint;
     }
 
     public CheckpointStart checkpoint() {

@@ -24,6 +24,9 @@ public final class Level {
     /** Compaction waits for backups, messages imply the change of their row, and packs exist. */
     public static final int VERSION_0_5 = 7;
 
+    /** Plain entries outlive their files, in {@link PlainRun}s. */
+    public static final int PLAIN_RUNS = 13;
+
     /** The lowest level at which a node serves: the highest one of the previous release. A leader raises an older log to it. */
     public static final int OLDEST = 12;
     /** The highest level that this version supports. An existing cluster reaches it only by the command LEVEL. */

@@ -29,6 +29,11 @@ public final class MessageEntry {
     /** A flag in the name's length. */
     private static final int IMPLIES_ROW = 0x8000;
 
+    /** Another flag, for a {@link PlainRun}. Its stream has no name, and differs from the stream with the empty name. */
+    static final int IS_RUN = 0x4000;
+
+    private static final int FLAGS = IMPLIES_ROW | IS_RUN;
+
     private MessageEntry() {}
 
     /**
@@ -47,8 +52,15 @@ public final class MessageEntry {
         return (nameField(payload, offset) & IMPLIES_ROW) != 0;
     }
 
-    /** The oldest record version that can hold the payload of a {@link RecordKind#MESSAGE}. */
+    static boolean isRun(final DirectBuffer payload, final int offset) {
+        return nameField(payload, offset) == IS_RUN;
+    }
+
+    /** The oldest record version that can hold the payload of a {@link RecordKind#MESSAGE} or {@link RecordKind#COPY}. */
     public static byte recordVersion(final DirectBuffer payload, final int offset) {
+        if (isRun(payload, offset)) {
+            return Level.PLAIN_RUNS;
+        }
         return (byte) (impliesRow(payload, offset) ? Level.VERSION_0_5 : Level.STREAMS);
     }
 
@@ -64,9 +76,12 @@ public final class MessageEntry {
         payload.putShort(NAME_LENGTH_OFFSET, (short) nameLength, LITTLE_ENDIAN);
     }
 
-    static boolean isWellFormed(final DirectBuffer payload, final int offset, final int length) {
+    static boolean isWellFormed(final byte kind, final DirectBuffer payload, final int offset, final int length) {
         if (length <= NAME_OFFSET) {
             return false;
+        }
+        if (kind == RecordKind.COPY && isRun(payload, offset)) {
+            return length > PlainRun.RECORDS_OFFSET && length <= PlainRun.MAX_LENGTH;
         }
         final int nameLength = nameField(payload, offset) & ~IMPLIES_ROW;
         return nameLength <= MAX_NAME_LENGTH && NAME_OFFSET + nameLength < length;
@@ -81,12 +96,12 @@ public final class MessageEntry {
     }
 
     public static int nameLength(final LogRecord entry) {
-        return nameField(entry.buffer(), LogRecord.HEADER_LENGTH) & ~IMPLIES_ROW;
+        return nameField(entry.buffer(), LogRecord.HEADER_LENGTH) & ~FLAGS;
     }
 
     /** Within a payload that starts at offset 0. */
     public static int fieldsOffset(final DirectBuffer payload) {
-        return NAME_OFFSET + (nameField(payload, 0) & ~IMPLIES_ROW);
+        return NAME_OFFSET + (nameField(payload, 0) & ~FLAGS);
     }
 
     /** Within the record. The fields extend to its end. */

@@ -15,7 +15,7 @@ public final class RecordKind {
     public static final byte CLUSTER = 3;
     /** The cluster's new {@link Level} (2), and optionally its compaction mode (1), in force once it is committed. */
     public static final byte LEVEL = 4;
-    /** All entries below an index are gone, once this is committed. */
+    /** All entries below an index leave the log, once this is committed: a {@link TrimEntry}. */
     public static final byte TRIM = 5;
     /** Changes to the replicated table: a {@link TableEntry}. */
     public static final byte TABLE = 6;
@@ -65,7 +65,7 @@ public final class RecordKind {
         new Row("no-op", 1, ANY_LENGTH),
         new Row("cluster", 1, ANY_LENGTH),
         new Row("level", 2, Short.BYTES),
-        new Row("trim", 2, Long.BYTES),
+        new Row("trim", 2, ANY_LENGTH),
         new Row("table", 3, ANY_LENGTH),
         new Row("checkpoint", 3, ANY_LENGTH),
         new Row("members", 4, ANY_LENGTH),
@@ -89,11 +89,14 @@ public final class RecordKind {
         if (kind == TABLE) {
             return TableEntry.isWellFormed(payload, offset, payloadLength);
         }
+        if (kind == TRIM) {
+            return TrimEntry.isWellFormed(payload, offset, payloadLength);
+        }
         if (kind == CHECKPOINT) {
             return CheckpointEntry.isWellFormed(payload, offset, payloadLength);
         }
         if (holdsMessages(kind)) {
-            return MessageEntry.isWellFormed(payload, offset, payloadLength);
+            return MessageEntry.isWellFormed(kind, payload, offset, payloadLength);
         }
         if (kind == REPLIES) {
             return Segment.areWellFormed(payload, offset + Long.BYTES, payloadLength - Long.BYTES);

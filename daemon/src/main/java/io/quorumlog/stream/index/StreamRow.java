@@ -1,5 +1,7 @@
 package io.quorumlog.stream.index;
 
+import io.quorumlog.codec.record.PlainRun;
+
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowKind;
@@ -106,6 +108,20 @@ public final class StreamRow {
         putHash(buffer, ((hash ^ (hash >>> 32)) * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - HASH_LENGTH * Byte.SIZE));
         buffer.putBytes(NAME_OFFSET, name, offset, nameLength);
         keyLength = NAME_OFFSET + nameLength;
+    }
+
+    /** Sets the key of the internal stream of {@link PlainRun}s. No name has that key, because the empty name has another hash. */
+    public void setKeyOfRuns() {
+        putHash(buffer, 0);
+        keyLength = NAME_OFFSET;
+    }
+
+    public boolean holdsRuns() {
+        return keyLength == NAME_OFFSET && hash(buffer, 0) == 0;
+    }
+
+    public static boolean holdsRuns(final Row row) {
+        return row.keyLength() == NAME_OFFSET && hash(row) == 0;
     }
 
     /** Writes the part of a key before the name. */
