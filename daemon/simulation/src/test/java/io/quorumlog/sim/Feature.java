@@ -47,6 +47,8 @@ enum Feature {
     TRACKED_JOBS(40),
     /** XNACK with stacks, timeouts and ERASE CHECK. See {@link SimFailingWorker}. */
     FAILURE_RECORDS(40),
+    /** Plain entries among garbage, with ERASE and both forms of TRIM. See {@link SimCarryingClient} and {@link SimPlainReader}. */
+    CARRYING(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

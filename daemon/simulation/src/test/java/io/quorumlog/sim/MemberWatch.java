@@ -66,7 +66,10 @@ final class MemberWatch {
             onLevelWritten(record.index());
         }
         if (record.kind() == RecordKind.TRIM && role == RoleKind.LEADER) {
-            simulation.node(member).onTrimWritten(record.buffer().getLong(LogRecord.HEADER_LENGTH));
+            simulation
+                    .node(member)
+                    .onTrimWritten(
+                            record.buffer().getLong(LogRecord.HEADER_LENGTH), record.payloadLength() > Long.BYTES);
         }
         if (simulation.invariants().member(member).baseIndex() != baseBefore) {
             simulation.reached(Outcome.LOG_BEGUN_ANEW);

@@ -31,7 +31,8 @@ record Mix(Set<Feature> features) {
             Feature.WORKERS,
             Feature.KEYED_JOBS,
             Feature.TRACKED_JOBS,
-            Feature.FAILURE_RECORDS);
+            Feature.FAILURE_RECORDS,
+            Feature.CARRYING);
 
     Mix {
         final Set<Feature> all = EnumSet.noneOf(Feature.class);
@@ -141,7 +142,8 @@ record Mix(Set<Feature> features) {
                         Feature.FINITE_DISKS,
                         Feature.RECURRING_MODES,
                         Feature.QUEUES,
-                        Feature.WORKERS)
+                        Feature.WORKERS,
+                        Feature.CARRYING)
                 .anyMatch(this::has);
     }
 

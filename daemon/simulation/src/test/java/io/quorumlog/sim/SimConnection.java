@@ -94,6 +94,7 @@ final class SimConnection implements ReplyOutput {
     /** Sends one request, in one piece or more. */
     void send(final Object what, final byte[] bytes) {
         deadline.onRequest(what, bytes);
+        simulation.plainTrims().onRequest(bytes);
         int from = 0;
         while (from < bytes.length) {
             final int to = random.percent(70) ? bytes.length : from + 1 + random.below(bytes.length - from);

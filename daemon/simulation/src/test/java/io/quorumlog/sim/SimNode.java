@@ -29,6 +29,7 @@ import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.replica.ReplicaHost;
 import io.quorumlog.replica.ReplicaSettings;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.ObservedEntry;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.Proposer;
@@ -341,14 +342,19 @@ final class SimNode implements ReplicaHost {
     }
 
     /** It writes a TRIM entry as the leader. Only timers trim by the settings. */
-    void onTrimWritten(final long firstIndex) {
+    void onTrimWritten(final long firstIndex, final boolean keepsPlain) {
         final DiskPlan disks = simulation.plan().disks;
-        if (disks.isFinite() && !disks.hasRetention()) {
+        final boolean lacksRetention = disks.isFinite() && !disks.hasRetention();
+        if (lacksRetention) {
             simulation.diskRules().onTrimWritten(simulation.invariants().member(id), firstIndex);
+        }
+        final ObservedEntry lastDeleted =
+                keepsPlain ? null : simulation.invariants().lastDeletedBy(id, firstIndex);
+        if (lastDeleted == null) {
             return;
         }
-        final long lastDeleted = log.lastClientIndexAtMost(firstIndex - 1);
-        if (!isFiringTimers || lastDeleted < log.nextFirstIndex()) {
+        if (!isFiringTimers || lacksRetention) {
+            simulation.plainTrims().onDeleted(id, lastDeleted.index());
             return;
         }
         if (disks.isFinite()) {
@@ -368,7 +374,7 @@ final class SimNode implements ReplicaHost {
                         .voters(),
                 retained,
                 log,
-                simulation.invariants().member(id).entry(lastDeleted).timestampMs(),
+                lastDeleted.timestampMs(),
                 latestStampMs,
                 new RetentionNeedsConsent.Disks(wasAnyLow, wasAnyFull));
     }

@@ -79,8 +79,10 @@ final class Simulation {
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
     private final List<SimProducer> producers = new ArrayList<>();
+    private final List<SimCarryingClient> carriers = new ArrayList<>();
     private final DiskRules diskRules;
     private final StallRule stalls = new StallRule();
+    private final PlainTrimRule plainTrims = new PlainTrimRule();
 
     private final SimRandom laterClients;
     private int lastClientId;
@@ -193,6 +195,11 @@ final class Simulation {
                     .use(writerPlan.limits().tableBytes(), writerPlan.hasSmallTable(), plan.disks.isFinite());
             queue.at(0, new SimFailingWorker(this, ++id, random.split())::step);
         }
+        if (has(Feature.CARRYING)) {
+            queue.at(0, new SimPlainReader(this, ++id, random.split())::step);
+            queue.at(0, new SimPlainReader(this, ++id, random.split())::step);
+            carriers.add(new SimCarryingClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -237,6 +244,7 @@ final class Simulation {
             transactionClients.forEach(client -> queue.at(0, client::step));
             sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
+            carriers.forEach(client -> queue.at(0, client::step));
             trackedJobs.forEach(SimTrackedJobs::start);
             faults.start();
             runUntil(plan.durationNs);
@@ -297,6 +305,7 @@ final class Simulation {
                 comeToBeSucceeded();
             }
             invariants.atEnd();
+            PlainLiveness.check(this);
         } catch (final Ended e) {
             return; // Nothing was found up to there.
         } catch (final Error | RuntimeException e) {
@@ -662,7 +671,8 @@ final class Simulation {
         if (!sequenceClients.stream().allMatch(SimSequenceClient::isAnswered)) {
             return "a forwarded request is not answered";
         }
-        if (!streamClients.stream().allMatch(SimStreamClient::isAnswered)) {
+        if (!streamClients.stream().allMatch(SimStreamClient::isAnswered)
+                || !carriers.stream().allMatch(SimCarryingClient::isAnswered)) {
             return "a stream command is not answered";
         }
         for (final SimNode node : members) {
@@ -762,6 +772,10 @@ final class Simulation {
         return diskRules;
     }
 
+    PlainTrimRule plainTrims() {
+        return plainTrims;
+    }
+
     StallRule stalls() {
         return stalls;
     }
@@ -783,6 +797,11 @@ final class Simulation {
         final SimStreamClient client = new SimStreamClient(this, ++lastClientId, false, laterClients.split());
         client.connectTo(node);
         return client;
+    }
+
+    /** A new client without a connection. */
+    SimCaller newCaller() {
+        return new SimCaller(this, ++lastClientId, laterClients.split());
     }
 
     SimOperator anyOperator(final SimRandom random) {

@@ -16,6 +16,11 @@ final class Agreement {
         return entry.kind() == RecordKind.TRIM ? payload(entry).getLong() : 1;
     }
 
+    /** Below which index it deletes plain entries; 1 if it doesn't. A trim with one more byte keeps them. */
+    static long plainTrimmedBefore(final ObservedEntry entry) {
+        return entry.payload().length == Long.BYTES ? trimmedBefore(entry) : 1;
+    }
+
     /** The index at which the checkpoint that this CHECKPOINT entry ends began. */
     static long checkpointStart(final ObservedEntry entry) {
         return payload(entry).getLong();

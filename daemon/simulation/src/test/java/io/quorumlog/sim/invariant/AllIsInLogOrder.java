@@ -54,7 +54,7 @@ public final class AllIsInLogOrder extends SimulationInvariant {
         return entry.kind() == RecordKind.CLIENT || entry.kind() == RecordKind.MESSAGE;
     }
 
-    private static boolean shows(final List<Reply> read, final ObservedEntry entry) {
+    static boolean shows(final List<Reply> read, final ObservedEntry entry) {
         final List<String> texts = read.stream().map(AllIsInLogOrder::text).toList();
         if (!texts.subList(0, 3).equals(List.of("" + entry.index(), "" + entry.term(), "" + entry.timestampMs()))) {
             return false;

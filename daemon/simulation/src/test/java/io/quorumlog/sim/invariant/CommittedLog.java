@@ -10,9 +10,16 @@ public final class CommittedLog {
     /**
      * @param term of the leader that was first to commit it
      * @param trimmedBefore all below it is gone, by this entry and those before it
+     * @param plainTrimmedBefore the same for plain entries, which some trims keep
      * @param level the cluster's, by this entry and those before it
      */
-    private record Committed(ObservedEntry entry, long term, long previousClientIndex, long trimmedBefore, int level) {}
+    private record Committed(
+            ObservedEntry entry,
+            long term,
+            long previousClientIndex,
+            long trimmedBefore,
+            long plainTrimmedBefore,
+            int level) {}
 
     private final List<Committed> entries = new ArrayList<>();
     private final List<ObservedEntry> clientEntries = new ArrayList<>();
@@ -24,6 +31,7 @@ public final class CommittedLog {
                 committedInTerm,
                 lastClientIndex(),
                 Math.max(trimmedBefore(lastIndex()), Agreement.trimmedBefore(entry)),
+                Math.max(plainTrimmedBefore(lastIndex()), Agreement.plainTrimmedBefore(entry)),
                 Math.max(level(lastIndex()), Agreement.level(entry))));
         if (entry.kind() == RecordKind.CLIENT) {
             clientEntries.add(entry);
@@ -52,6 +60,11 @@ public final class CommittedLog {
     /** All entries below this are gone once those up to an index are committed; 1 if none are. */
     public long trimmedBefore(final long index) {
         return index == 0 ? 1 : entries.get((int) index - 1).trimmedBefore;
+    }
+
+    /** The plain entries below this are deleted once the entries up to an index are committed; 1 if none are. */
+    public long plainTrimmedBefore(final long index) {
+        return index == 0 ? 1 : entries.get((int) index - 1).plainTrimmedBefore;
     }
 
     /** The cluster's level once the entries up to an index are committed. */

@@ -51,6 +51,7 @@ public final class Invariants {
     private final PointersResolve pointers = new PointersResolve(committed, tables);
     private final CopiesAreNeeded copies = new CopiesAreNeeded(committed, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
+    private final PlainEntriesAreReadable plainEntries = new PlainEntriesAreReadable(committed);
     private final BackupsRestore backups = new BackupsRestore(committed, tables);
     private final ObservedMember[] members;
     private final Memberships memberships;
@@ -181,6 +182,10 @@ public final class Invariants {
         return globalOrder;
     }
 
+    public PlainEntriesAreReadable plainEntries() {
+        return plainEntries;
+    }
+
     public BackupsRestore backups() {
         return backups;
     }
@@ -270,6 +275,22 @@ public final class Invariants {
                 record.buffer().getInt(LogRecord.CRC_OFFSET, ByteOrder.LITTLE_ENDIAN),
                 payload,
                 seq);
+    }
+
+    /** The newest plain entry that a member's last entry, a trim, deletes; null if earlier trims have deleted all of them. */
+    public ObservedEntry lastDeletedBy(final int id, final long firstIndex) {
+        final ObservedMember member = member(id);
+        long trimmed = committed.plainTrimmedBefore(member.commitIndex());
+        for (long index = member.commitIndex() + 1; index < member.lastIndex(); index++) {
+            trimmed = Math.max(trimmed, Agreement.plainTrimmedBefore(member.entry(index)));
+        }
+        for (long index = firstIndex - 1; index >= trimmed; index--) {
+            final ObservedEntry entry = index > member.baseIndex() ? member.entry(index) : committed.entry(index);
+            if (entry.kind() == RecordKind.CLIENT) {
+                return entry;
+            }
+        }
+        return null;
     }
 
     /** The disk keeps all records up to this one, whatever happens. */

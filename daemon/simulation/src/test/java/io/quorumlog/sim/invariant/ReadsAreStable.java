@@ -19,7 +19,7 @@ final class ReadsAreStable extends SimulationInvariant {
     void onEntryRead(final ClientRequest request, final Reply.Array read) {
         final List<Reply> values = read.values();
         final long index = ((Reply.Number) values.get(0)).value();
-        final long trimmed = committed.trimmedBefore(committed.lastIndex());
+        final long trimmed = committed.plainTrimmedBefore(committed.lastIndex());
         final ObservedEntry entry =
                 committed.clientEntryFrom(request.isFromFirst() ? Math.min(index, trimmed) : request.nextIndex());
         if (entry == null || entry.index() != index) {
@@ -36,12 +36,14 @@ final class ReadsAreStable extends SimulationInvariant {
 
     @Override
     void onTrimmed(final ClientRequest request, final long firstIndex) {
+        final long trimmed = committed.plainTrimmedBefore(committed.lastIndex());
+        final ObservedEntry oldest = committed.clientEntryFrom(trimmed);
         if (request.isFromFirst()
-                || firstIndex <= request.nextIndex()
+                || Math.min(firstIndex, trimmed) <= request.nextIndex()
+                || (oldest != null && oldest.index() < firstIndex)
                 || firstIndex > committed.trimmedBefore(committed.lastIndex())) {
             throw broken(request + " is told that what is before " + firstIndex + " is trimmed, and wants "
-                    + request.nextIndex() + "; trimmed is what is before "
-                    + committed.trimmedBefore(committed.lastIndex()));
+                    + request.nextIndex() + "; trimmed is what is before " + trimmed);
         }
     }
 }

@@ -29,7 +29,7 @@ final class ReadsSeeWhatWasTold extends SimulationInvariant {
         }
         final long next = values.isEmpty() ? request.nextIndex() : index(values.get(values.size() - 1)) + 1;
         final ObservedEntry missing =
-                committed.clientEntryFrom(Math.max(next, committed.trimmedBefore(committed.lastIndex())));
+                committed.clientEntryFrom(Math.max(next, committed.plainTrimmedBefore(committed.lastIndex())));
         if (missing != null && missing.index() <= request.seenIndex()) {
             throw broken(request + " shows " + values.size() + " entries and not " + missing + ", though "
                     + request.seenIndex() + " had been told on its connection");
