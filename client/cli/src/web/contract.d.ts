@@ -14,8 +14,10 @@ interface AnsweringMember {
     durable: number;
     commit: number;
     lastClient: number;
-    /** Entries below this index are trimmed. */
+    /** The log's history starts at this index. */
     first: number;
+    /** Plain entries below this index are trimmed. */
+    firstPlain: number;
     uptimeMs: number;
     liveBytes: number;
     reclaimableBytes: number;

@@ -416,6 +416,7 @@ public final class FakeNode implements AutoCloseable {
             status.append("leader_address:").append(leaderAddress).append("\r\n");
             if (first.get() > 1) {
                 status.append("first_index:").append(first.get()).append("\r\n");
+                status.append("first_plain_index:").append(first.get()).append("\r\n");
             }
             for (String key : List.of("last_index", "durable_index", "commit_index", "last_client_index")) {
                 status.append(key).append(':').append(log.size()).append("\r\n");
@@ -472,7 +473,7 @@ public final class FakeNode implements AutoCloseable {
                 Thread.sleep(2);
             }
             long begin = first.get();
-            if (from > 0 && from < begin) {
+            if (words.contains("ALL") ? Math.max(1, from) < begin : from > 0 && from < begin) {
                 return "-TRIMMED " + begin + " entries below " + begin + " are trimmed\r\n";
             }
             synchronized (log) {

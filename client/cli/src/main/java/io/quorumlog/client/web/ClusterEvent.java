@@ -81,6 +81,7 @@ final class ClusterEvent {
         }
         json.writeNumberField("lastClient", status.number("last_client_index"));
         json.writeNumberField("first", status.number("first_index"));
+        json.writeNumberField("firstPlain", status.number("first_plain_index"));
         json.writeNumberField("uptimeMs", nowMs == NO_TIME ? 0 : status.number("uptime_ms"));
         json.writeBooleanField(
                 "blank", state.sample() != null && state.sample().metrics().isBlank());

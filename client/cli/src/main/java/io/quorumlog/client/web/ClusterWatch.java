@@ -318,9 +318,9 @@ final class ClusterWatch implements AutoCloseable {
         return highest("last_client_index");
     }
 
-    /** The first index that no member has trimmed; {@link #NEVER} if none answers. */
-    synchronized long firstIndex() {
-        return highest("first_index");
+    /** The index from which no member has trimmed a plain entry; {@link #NEVER} if none answers. */
+    synchronized long firstPlainIndex() {
+        return highest("first_plain_index");
     }
 
     private long highest(String key) {

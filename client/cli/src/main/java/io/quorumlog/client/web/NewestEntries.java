@@ -83,7 +83,7 @@ final class NewestEntries implements Runnable {
         if (last == ClusterWatch.NEVER || cluster.isRestricted()) {
             return;
         }
-        window = window.trimmedBelow(cluster.firstIndex());
+        window = window.trimmedBelow(cluster.firstPlainIndex());
         long known = window.last();
         if (last > known) {
             window = last - known >= SHOWN

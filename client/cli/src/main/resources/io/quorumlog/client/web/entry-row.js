@@ -54,7 +54,7 @@ export class EntryRow {
 
     /** Says which members have the entry on disk. @param {Member[]} members */
     hold(members) {
-        if (members.some(m => m.answers && m.first > this.entry.index)) {
+        if (members.some(m => m.answers && m.firstPlain > this.entry.index)) {
             this.#held = '';
             this.#holders.title = '';
             put(this.#holders, 'trimmed');

@@ -12,8 +12,8 @@ export function showHeldSpace(members) {
     $('space-note').hidden = !command;
     if (command && leader?.answers) {
         const size = `${whole.format(Math.round(leader.reclaimableBytes / MB))} MB`;
-        put($('space-note'), /TRIM/.test(command) && leader.lastClient >= leader.first
-            ? `The plain log holds back ${size} of deleted data, because compaction stops at its first entry. ${command} releases the space, and deletes the plain entries.`
-            : `${size} of deleted data is not being reclaimed. ${command} releases the space.`);
+        const deletesEntries = /TRIM \d+\b(?! KEEP)/.test(command) && leader.lastClient >= leader.firstPlain;
+        const loss = deletesEntries ? ', and deletes the plain entries' : '';
+        put($('space-note'), `${size} of deleted data is not being reclaimed. ${command} releases the space${loss}.`);
     }
 }

@@ -109,7 +109,7 @@ class EraseTest {
 
     @Test
     void needsConfirmation() {
-        expect("erase", 1, "plain entries must be stopped", "nothing was erased");
+        expect("erase", 1, "copies all live messages and plain entries", "nothing was erased");
     }
 
     @ParameterizedTest

@@ -114,6 +114,46 @@ final class ReadCommandsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "read 0 all, read from 3",
+        "read 2 all, read from 3",
+        "tail 0 all, 'entries 1 to 2, 2 in total; use --skip-trimmed to continue at 3'"
+    })
+    void replayOfATrimmedHistoryFails(final String line, final String advice) {
+        node.trim(3).log().addAll(List.of("a", "b", "c"));
+
+        final Result result = run(line);
+
+        assertEquals(1, result.status());
+        assertEquals(0, result.lines());
+        assertTrue(result.errors().contains(advice), result.errors());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read --last 5 all", "tail --last 5 all", "tail 0 all --skip-trimmed"})
+    void restOfATrimmedHistoryCanBeAskedFor(final String line) {
+        node.trim(3).log().addAll(List.of("a", "b", "c"));
+
+        final Result result = run(line);
+
+        assertEquals(0, result.status(), result.errors());
+        assertEquals(1, result.lines());
+    }
+
+    @Test
+    void trimThatKeepsPlainEntriesOutlastsALostReply() {
+        loseFirstReplyTo("KEEP");
+
+        assertEquals(printed(1), run("TRIM 7 KEEP"));
+    }
+
+    @Test
+    void trimWithAMistypedKeepDeletesNothing() {
+        assertEquals(1, run("trim 7 kept").status());
+        assertEquals(List.of(), node.received());
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"read 1 fresh stale", "tail 1 stale fresh"})
     void freshAndStaleExcludeEachOther(final String line) {
         assertEquals(1, run(line).status());

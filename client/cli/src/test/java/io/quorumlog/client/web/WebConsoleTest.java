@@ -393,6 +393,17 @@ class WebConsoleTest {
     }
 
     @Test
+    void pageKeepsEntriesThatCompactionHasCarried() throws IOException {
+        node.log().addAll(List.of("a", "b", "c"));
+
+        try (Browser.Stream stream = browser().events()) {
+            stream.next("entries", data -> data.startsWith("{\"entries\":[{\"index\":1,"));
+            node.withStatus("first_index:4").trim(2);
+            stream.next("entries", data -> data.startsWith("{\"entries\":[{\"index\":2,"));
+        }
+    }
+
+    @Test
     void pageDropsEntriesThatAreTrimmedAfterItReadThem() throws IOException {
         node.log().addAll(List.of("a", "b", "c"));
 

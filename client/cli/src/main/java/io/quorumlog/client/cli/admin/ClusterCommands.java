@@ -89,6 +89,11 @@ public final class ClusterCommands {
 
     public static void compaction(Session session, List<byte[]> words, ReplyPrinter printer) {
         checkCount(words, words.size() <= 2);
+        sendIdempotent(session, words, printer);
+    }
+
+    /** Sends a command as it was typed, repeats it if its reply is lost, and prints the reply. */
+    public static void sendIdempotent(Session session, List<byte[]> words, ReplyPrinter printer) {
         printer.reply(sent(session, words, IdempotentChange::send));
     }
 

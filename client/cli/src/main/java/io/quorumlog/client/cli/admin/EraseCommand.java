@@ -77,8 +77,8 @@ final class EraseCommand {
     void run(final BooleanSupplier isConfirmed) throws IOException {
         check(false);
         errors.line(
-                "erase copies all live messages, and deletes the log's current files on all members. READ ... ALL then starts after"
-                        + " them. Producers of plain entries must be stopped until it ends");
+                "erase copies all live messages and plain entries, and deletes the log's current files on all members."
+                        + " The history of READ ... ALL then starts after them");
         keptOutcomes().ifPresent(text -> errors.line("erase keeps " + text));
         if (!isConfirmed.getAsBoolean()) {
             throw new CommandFailure("nothing was erased; to confirm without a terminal, add " + Confirmation.YES);
@@ -86,7 +86,8 @@ final class EraseCommand {
         check(true);
         final Optional<String> outcomes = keptOutcomes();
         awaitDeletion();
-        output.line("erased: no member's log files hold a message that was deleted before index " + (lastIndex + 1));
+        output.line("erased: no member's log files hold a message or plain entry that was deleted before index "
+                + (lastIndex + 1));
         output.line("a READ ... ALL that gets TRIMMED can continue from index " + firstIndex
                 + "; messages before it that it had not read are only in their streams");
         output.line(

@@ -46,15 +46,18 @@ final class GlobalOrder {
         if (start.time() != null) {
             from = "@" + Math.max(0, start.time().toEpochMilli());
         } else {
-            from = Long.toString(start.lastEntries() < 0 ? start.index() : firstOfLast(start.lastEntries()));
+            long index = start.lastEntries() < 0 ? start.index() : firstOfLast(start.lastEntries());
+            from = Long.toString(Math.max(1, index));
         }
     }
 
+    /** If the history has fewer entries, it returns the start of what is left. */
     private long firstOfLast(long count) {
-        return LastEntries.firstIndex(commitIndex(statusAtEnd()) + 1, count, (begin, most) -> {
+        long index = LastEntries.firstIndex(commitIndex(statusAtEnd()) + 1, count, (begin, most) -> {
             List<Reply> page = page(Long.toString(begin), most, 0);
             return new LastEntries.Page(page.stream().map(GlobalOrder::index).toList(), trimmedBefore);
         });
+        return index > 0 ? index : Words.number(client.status().getOrDefault("first_index", ""));
     }
 
     /** Returns the leader's status, or for a stale read that of any node. */
@@ -80,7 +83,8 @@ final class GlobalOrder {
             long sliceMs = left == count ? Math.min(StreamTail.BLOCK_MS, blockMs - waitedMs) : 0;
             int printed = print(page(from, Math.min(left, ReadCommand.PAGE), sliceMs));
             if (trimmedBefore > 0) {
-                throw new CommandFailure("entries before " + trimmedBefore + " are trimmed; read from 0 or from there");
+                throw new CommandFailure("the history before index " + trimmedBefore
+                        + " is trimmed; to get what is left of it, read from " + trimmedBefore);
             }
             waitedMs += sliceMs;
             left -= printed;
@@ -114,7 +118,7 @@ final class GlobalOrder {
             int printed = print(Outage.outlast(() -> page(from, ReadCommand.PAGE, blockMs), stop));
             printer.flush();
             if (trimmedBefore > 0) {
-                from = Long.toString(TailCommand.skipGap(next(), trimmedBefore, skips));
+                from = Long.toString(TailCommand.skipGap(Math.max(1, next()), trimmedBefore, skips));
             } else if (printed == 0 && end != Long.MAX_VALUE) {
                 return;
             } else if (printed == 0) {

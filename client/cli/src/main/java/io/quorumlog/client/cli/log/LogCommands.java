@@ -125,9 +125,14 @@ public final class LogCommands {
     }
 
     public static void trim(Session session, List<byte[]> words, ReplyPrinter printer) {
-        checkCount(words, words.size() == 2);
+        boolean keeps = words.size() == 3 && text(words.get(2)).equalsIgnoreCase("keep");
+        checkCount(words, words.size() == 2 || keeps);
         long index = checkedNumber("index", words.get(1));
-        ClusterCommands.withoutEntry(() -> printer.index(session.client().trim(index)));
+        if (keeps) {
+            ClusterCommands.sendIdempotent(session, words, printer);
+        } else {
+            ClusterCommands.withoutEntry(() -> printer.index(session.client().trim(index)));
+        }
     }
 
     public static void writers(Session session, List<byte[]> words, ReplyPrinter printer) {
