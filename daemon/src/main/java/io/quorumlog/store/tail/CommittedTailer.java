@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * writes and locks nothing in the directory. Not thread-safe. See {@code docs/develop/chronicle-queue.md}.
  */
 public final class CommittedTailer implements AutoCloseable {
-    /** As the index to start from: the oldest entry that is still in the files. */
+    /** As the index to start from: the oldest entry that is still in the files, unless compaction has carried older ones. */
     public static final long OLDEST = 0;
 
     /** How often one poll finds its position again while the node keeps changing files. */
@@ -119,7 +119,7 @@ public final class CommittedTailer implements AutoCloseable {
             return;
         }
         final long first = file.header().prevIndex() + 1;
-        if (nextIndex < first && !startsAtOldest && !StartingPoint.checkNothingMissed(file, nextIndex)) {
+        if (Math.max(1, nextIndex) < first && !StartingPoint.checkNothingMissed(file, nextIndex, startsAtOldest)) {
             return;
         }
         nextIndex = Math.max(nextIndex, first);

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the file in which to start reading. */
 final class StartingPoint {
+    private static final long NOT_WRITTEN = -1;
+
     private StartingPoint() {}
 
     /**
@@ -34,23 +36,47 @@ final class StartingPoint {
     /**
      * Checks that no client entry from the index on precedes the first file of the log. Internal entries may.
      *
-     * @return false if the node has not written the snapshot yet that would tell
+     * @param skipsTrimmed whether deleted entries may precede it too. Entries that compaction has carried may not.
+     * @return false if the node has not written the records yet that would tell
      */
-    static boolean checkNothingMissed(final LogFile first, final long index) throws FileChangedException {
+    static boolean checkNothingMissed(final LogFile first, final long index, final boolean skipsTrimmed)
+            throws FileChangedException {
+        final long lastMissed = lastClientIndexBefore(first);
+        if (lastMissed == NOT_WRITTEN) {
+            return false;
+        }
+        if (lastMissed < Math.max(1, index)) {
+            return true;
+        }
+        long wanted = index;
+        if (skipsTrimmed) {
+            final TrimPoints trimmed = TrimPoints.read(first);
+            if (lastMissed < trimmed.firstPlainIndex()) {
+                return true;
+            }
+            if (lastMissed >= trimmed.firstIndex() && first.header().resetsLog()) {
+                return false; // The member has yet to receive the trim that deleted those entries, or kept them.
+            }
+            wanted = Math.max(index, trimmed.firstPlainIndex());
+        }
+        first.checkUnchanged();
+        throw new TrimmedException(first.directory(), wanted, first.header().prevIndex() + 1);
+    }
+
+    /** Without a snapshot in the file, any earlier entry may be a client entry. */
+    private static long lastClientIndexBefore(final LogFile first) throws FileChangedException {
         try (FileTailer tailer = FileTailer.open(first)) {
             LogRecord record = tailer.next();
             while (record != null && record.kind() != RecordKind.FILE_STATE) {
                 record = tailer.next();
             }
             if (record == null && first.header().resetsLog() && !tailer.isAtEnd()) {
-                return false;
+                return NOT_WRITTEN;
             }
             final FileStateRecord state = new FileStateRecord();
-            if (record != null && state.wrap(record.buffer()).isWellFormed() && state.lastClientIndex() < index) {
-                return true;
-            }
-            first.checkUnchanged();
-            throw new TrimmedException(first.directory(), index, first.header().prevIndex() + 1);
+            return record != null && state.wrap(record.buffer()).isWellFormed()
+                    ? state.lastClientIndex()
+                    : first.header().prevIndex();
         }
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TrimEntry;
 import io.quorumlog.log.LogFixture;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
@@ -175,8 +176,44 @@ final class CommittedTailerTest {
 
             assertEquals(
                     first, assertThrows(TrimmedException.class, tailer::poll).firstIndex());
+            assertEquals(List.of(), readFrom(CommittedTailer.OLDEST), "the earlier entries may have been carried");
+
+            node.trim(first);
+
             assertEquals(List.of("entry " + first), readFrom(CommittedTailer.OLDEST));
         }
+    }
+
+    @Test
+    void carriedEntriesAreNeverSkippedSilently() throws IOException {
+        try (TrimmedLog node = new TrimmedLog(directory)) {
+            commit(node, RecordKind.LEVEL, new UnsafeBuffer(new byte[] {Level.PLAIN_RUNS, 0}), Short.BYTES);
+            node.fillTo(3);
+            final UnsafeBuffer trim = new UnsafeBuffer(new byte[TrimEntry.MAX_LENGTH]);
+            commit(node, RecordKind.TRIM, trim, TrimEntry.encode(trim, node.log.lastIndex(), true));
+            final long first = deleteTrimmedFiles(node);
+            node.trim(first - 1).fillTo(5).settle();
+
+            for (final long start : List.of(CommittedTailer.OLDEST, first - 1)) {
+                assertEquals(
+                        first,
+                        assertThrows(TrimmedException.class, () -> readFrom(start))
+                                .firstIndex());
+            }
+
+            node.log.appendEntry(RecordKind.TRIM, 1, 1000, trim, 0, TrimEntry.encode(trim, first, false));
+            mark(node, node.log.lastIndex() - 1);
+            assertThrows(TrimmedException.class, () -> readFrom(CommittedTailer.OLDEST));
+
+            mark(node, node.log.lastIndex());
+            assertEquals("entry " + first, readFrom(CommittedTailer.OLDEST).get(0));
+        }
+    }
+
+    private static void commit(final TrimmedLog node, final byte kind, final UnsafeBuffer payload, final int length) {
+        node.log.appendEntry(kind, node.log.term(), 1000, payload, 0, length);
+        mark(node, node.log.lastIndex());
+        node.settle();
     }
 
     @Test
@@ -334,6 +371,10 @@ final class CommittedTailerTest {
     private static long trimAll(final TrimmedLog node) {
         node.settle();
         node.trim(node.log.lastIndex());
+        return deleteTrimmedFiles(node);
+    }
+
+    private static long deleteTrimmedFiles(final TrimmedLog node) {
         node.opened.records().space().maintain();
         assertTrue(node.log.trimming().dropTrimmed(Long.MAX_VALUE));
         while (node.opened.records().space().deleteSome(0)) {
