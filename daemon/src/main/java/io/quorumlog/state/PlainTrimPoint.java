@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 /** The index below which plain entries are deleted. It is lower than the {@link TrimPoint} if a {@link TrimEntry} has kept some. */
 @NullMarked
 public final class PlainTrimPoint extends MonotonicValue {
-    PlainTrimPoint() {
+    public PlainTrimPoint() {
         super(1);
     }
 

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /**
  * Summarizes an offline log for an operator. {@link Recovery} reads every byte of the log, as at startup, and this
  * class counts what it finds. Read-only, and accepts the log of any node. Memory use does not grow with the number of
- * entries.
+ * entries, except for the runs that carry plain entries.
  */
 public final class LogSurvey {
     private final StoredFiles files;
@@ -30,6 +30,7 @@ public final class LogSurvey {
     private SupersededEntries truncations = new SupersededEntries();
     private final FileHeaderRecord header = new FileHeaderRecord();
 
+    private StoredRuns runs;
     private NodeIdentity identity;
     private int format;
     private long lastPosition = RecordStream.NONE;
@@ -74,6 +75,7 @@ public final class LogSurvey {
 
     private LogSurvey(final StoredFiles files) {
         this.files = files;
+        runs = new StoredRuns(files, truncations);
     }
 
     /** Reads the whole log. Failures are reported by {@link #damage()} instead of being thrown. */
@@ -107,6 +109,7 @@ public final class LogSurvey {
     private void clear() {
         surveys.clear();
         truncations = new SupersededEntries();
+        runs = new StoredRuns(files, truncations);
         lastPosition = RecordStream.NONE;
         lastIndex = 0;
         records = 0;
@@ -116,6 +119,7 @@ public final class LogSurvey {
 
     private void onRecord(final long position, final LogRecord record) {
         final byte kind = record.kind();
+        runs.add(position, record);
         if (kind == RecordKind.FILE_HEADER) {
             header.wrap(record.buffer());
             format = header.format();
@@ -233,6 +237,11 @@ public final class LogSurvey {
         return Math.max(state.baseIndex() + 1, state.trimmedBefore().value());
     }
 
+    /** Whether plain entries below {@link #firstIndex()} have outlasted the trim. */
+    public boolean keepsPlainEntries() {
+        return state.plainTrimmedBefore().value() < state.trimmedBefore().value();
+    }
+
     /** Whether the table needs entries from before the first file, as on a member that is catching up from a snapshot. */
     public boolean lacksNeededEntries() {
         final long needed = state.neededFrom().newest();
@@ -241,8 +250,12 @@ public final class LogSurvey {
 
     /** Whether the log starts at its {@linkplain StoredFiles#assumedStart assumed start}, and shows no trim up to there. */
     public boolean isStartAssumed() {
-        return files.assumedStart() != StoredFiles.NO_FILE
-                && state.trimmedBefore().newest() <= state.baseIndex();
+        return files.assumedStart() != StoredFiles.NO_FILE && lacksTrim();
+    }
+
+    /** Whether the log lacks the entry that trimmed the files before it, and so may lack the runs that preceded that entry. */
+    public boolean lacksTrim() {
+        return state.trimmedBefore().newest() <= state.baseIndex();
     }
 
     /** Index of the last entry, or 0 if there is none. */
@@ -313,6 +326,13 @@ public final class LogSurvey {
                     new FileContents(file, files.name(file), entries.firstIndex(file), last, surveys.get(i).records));
         }
         return contents;
+    }
+
+    /** Visits the untrimmed plain entries from before the first file, in order, and reports those that no run carries. */
+    public void visitCarried(final long from, final long to, final Salvage.Visitor visitor) {
+        if (!isEmpty()) {
+            runs.visit(Math.max(from, state.plainTrimmedBefore().value()), Math.min(to, indexBefore), visitor);
+        }
     }
 
     /**

@@ -123,14 +123,19 @@ public record BackupList(Path backup) implements OfflineTask {
                         || value.wrap(effect.buffer(), effect.valueOffset(), effect.valueLength())
                                         .next()
                                 != stream.number) {
-                    found.add(name(stream) + " with " + stream.length + " messages");
+                    addDeleted(" with " + stream.length + " messages");
                 }
             } else if (effect.operation() == TableEntry.DELETE) {
-                stream.setName(
-                        effect.buffer(),
-                        effect.keyOffset() + StreamRow.NAME_OFFSET,
-                        effect.keyLength() - StreamRow.NAME_OFFSET);
-                found.add(name(stream));
+                stream.buffer.putBytes(0, effect.buffer(), effect.keyOffset(), effect.keyLength());
+                stream.keyLength = effect.keyLength();
+                addDeleted("");
+            }
+        }
+
+        /** The stream that carries plain entries is no user's, and only a trim deletes those entries. */
+        private void addDeleted(final String size) {
+            if (!stream.holdsRuns()) {
+                found.add(name(stream) + size);
             }
         }
     }

@@ -94,7 +94,7 @@ final class BackupReplay {
         log.persistHardState(log.term() + SurvivorBatch.TERM_JUMP, nodeId, true);
         RestoredTable.adjust(log, clearsExpiry, report);
         log.reserveBatch(SurvivorBatch.FIXED_BYTES);
-        SurvivorBatch.appendLevelAndTrim(log, 0);
+        SurvivorBatch.appendLevelAndTrim(log, true, 0);
         final byte[] payload = members.encode();
         log.appendEntry(RecordKind.MEMBERS, log.term(), 0, new UnsafeBuffer(payload), 0, payload.length);
         log.onCommit(log.lastIndex());

@@ -3,6 +3,7 @@ package io.quorumlog.node.offline;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.stream.index.MessageCursor;
 import java.time.Instant;
@@ -40,8 +41,9 @@ final class EntryFormatter {
                 : null;
         if (members != null) {
             line.append(MembersText.of(members));
+        } else if (PlainRun.isRun(entry)) {
+            line.append("carries plain entries up to ").append(MessageEntry.ms(entry));
         } else if (RecordKind.holdsMessages(entry.kind())) {
-
             appendQuoted(entry, LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(entry));
             message.first(entry);
             do {

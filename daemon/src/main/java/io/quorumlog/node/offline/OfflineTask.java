@@ -165,6 +165,7 @@ public sealed interface OfflineTask
             if (survey.firstIndex() > 1) {
                 line(output, "trimmed", "before " + survey.firstIndex());
             }
+            CarriedSurvey.of(survey).report(output);
             describeAssumedStart(output, survey);
             line(output, "superseded", survey.supersededEntries() + " entries");
             for (final LogSurvey.FileContents file : survey.files()) {
@@ -181,7 +182,7 @@ public sealed interface OfflineTask
     }
 
     /**
-     * Prints entries, one per line. For a damaged log, prints all readable entries and reports the gaps.
+     * Prints entries, one per line, starting with the carried plain entries. For a damaged log, prints all readable entries and reports the gaps.
      *
      * @param isWhole whether payloads are printed in full
      */
@@ -194,6 +195,7 @@ public sealed interface OfflineTask
                         output, new EntryFormatter(isWhole ? Integer.MAX_VALUE : EntryFormatter.MAX_SHOWN_BYTES));
                 try {
                     if (survey.damage() == null) {
+                        survey.visitCarried(from, to, lines);
                         survey.visitEntries(from, to, lines::onEntry);
                     } else {
                         Salvage.visit(directory.files(), from, to, lines);
@@ -205,7 +207,10 @@ public sealed interface OfflineTask
                     throw damage(survey, directory.pendingRepair());
                 }
                 if (from < survey.firstIndex() && survey.firstIndex() > 1) {
-                    System.err.println("quorumlog: entries below " + survey.firstIndex() + " are trimmed");
+                    System.err.println("quorumlog: entries below " + survey.firstIndex() + " are trimmed"
+                            + (survey.keepsPlainEntries()
+                                    ? ", except for the plain entries that compaction has carried"
+                                    : ""));
                 }
             }
         }

@@ -60,7 +60,7 @@ final class RestoredTable {
         rows.forEach(StreamRow.TYPE, restored::visit);
         RestoredWriters.fence(rows, log.clusterIdLow(), restored.changes);
         restored.changes.append();
-        line(report, "streams", rows.count(StreamRow.TYPE) + ", with " + restored.messages + " messages");
+        line(report, "streams", StreamSurvey.countNamed(rows) + ", with " + restored.messages + " messages");
         line(report, "groups", audit.groups() + ", with " + audit.pendingMessages() + " pending messages");
         for (final String loss : restored.losses) {
             line(report, "expired", loss);
@@ -101,6 +101,9 @@ final class RestoredTable {
     }
 
     private void visit(final Row row) {
+        if (StreamRow.holdsRuns(row)) {
+            return;
+        }
         stream.decode(row);
         messages += stream.length;
         final boolean isScheduled = visitSchedule();

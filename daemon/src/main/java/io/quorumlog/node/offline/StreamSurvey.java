@@ -11,6 +11,8 @@ import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamAudit;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableReplay;
 import java.io.IOException;
 import java.io.Writer;
@@ -58,28 +60,53 @@ public final class StreamSurvey {
     }
 
     /**
-     * Says which live messages a log lacks, as that of a member does while it catches up on a trimmed log.
+     * Says which live messages and plain entries a log lacks, as that of a member does while it catches up on a trimmed log.
      *
      * @param log a log that is not empty, and has an intact start
      * @return null if it lacks none
      */
     public static @Nullable String missing(final LogSurvey log) {
         if (log.level() < Level.STREAMS || !log.lacksNeededEntries()) {
-            return null;
+            return log.lacksTrim() && !log.isStartAssumed() ? missingPlainEntries(log, true) : null;
         }
         final StreamSurvey survey = new StreamSurvey(log);
         survey.replay();
-        final String where = " before entry " + survey.firstIndex + ", where this log starts";
-        if (!survey.table.isComplete()) {
+        final String messages = survey.missingMessages();
+        final String entries = missingPlainEntries(log, survey.table.isComplete());
+        if (messages == null || entries == null) {
+            return messages == null ? entries : messages;
+        }
+        return messages + ", and " + entries;
+    }
+
+    private static @Nullable String missingPlainEntries(final LogSurvey log, final boolean hasTable) {
+        return log.level() < Level.PLAIN_RUNS ? null : CarriedSurvey.of(log).missing(hasTable);
+    }
+
+    private @Nullable String missingMessages() {
+        final String where = " before entry " + firstIndex + ", where this log starts";
+        if (!table.isComplete()) {
             return "all streams, messages and consumer groups, if there are any: their last checkpoint is" + where;
         }
-        if (log.lastIndex() - survey.firstIndex >= MAX_ENTRIES) {
+        if (log.lastIndex() - firstIndex >= MAX_ENTRIES) {
             return "all live messages" + where;
         }
-        survey.audit.countMissing();
-        final long found = survey.followPointers();
-        final long missing = survey.audit.missingMessages();
+        audit.countMissing();
+        final long found = followPointers();
+        final long missing = audit.missingMessages();
         return missing == 0 ? null : missing + " of " + (found + missing) + " live messages, which are" + where;
+    }
+
+    /** Whether the table has the internal stream that carries plain entries. */
+    static boolean hasRuns(final RowMap rows) {
+        final StreamRow runs = new StreamRow();
+        runs.setKeyOfRuns();
+        return rows.find(runs.buffer, 0, runs.keyLength, new Row());
+    }
+
+    /** The number of streams that clients see. */
+    static int countNamed(final RowMap rows) {
+        return rows.count(StreamRow.TYPE) - (hasRuns(rows) ? 1 : 0);
     }
 
     private void replay() {
@@ -93,8 +120,8 @@ public final class StreamSurvey {
 
     private void report(final Writer output) throws IOException {
         replay();
-        final int streams = table.rows().count(StreamRow.TYPE);
-        if (messages + nodes + streams == 0) {
+        final int streams = countNamed(table.rows());
+        if (messages + nodes + table.rows().count(StreamRow.TYPE) == 0) {
             return;
         }
         OfflineTask.line(output, "stream entries", messages + " messages, " + nodes + " index nodes");

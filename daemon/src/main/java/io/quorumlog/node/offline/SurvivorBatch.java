@@ -8,6 +8,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TrimEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.index.StreamRow;
@@ -42,7 +43,7 @@ public final class SurvivorBatch {
                 + endedWriters.stream()
                         .mapToInt(rows -> LogRecord.HEADER_LENGTH + 2 * Long.BYTES + rows.capacity())
                         .sum());
-        appendLevelAndTrim(log, nowMs);
+        appendLevelAndTrim(log, !table.isComplete() || StreamSurvey.hasRuns(table.rows()), nowMs);
         // All writers end, because their acknowledged entries may be lost. Streams stay.
         if (hasStreams) {
             final DirectBuffer effects = WriterRegistry.endAll(log.lastClientIndex());
@@ -60,14 +61,23 @@ public final class SurvivorBatch {
         log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
     }
 
-    /** Both continue a batch. */
-    static void appendLevelAndTrim(final ReplicaLog log, final long nowMs) {
+    /**
+     * Appends the entries that let the log start, if it lacks them. Both continue a batch.
+     *
+     * @param mayHaveRuns false if no plain entry from before the first file can have survived
+     */
+    static void appendLevelAndTrim(final ReplicaLog log, final boolean mayHaveRuns, final long nowMs) {
         if (log.needsRaise()) {
             appendNumber(log, RecordKind.LEVEL, Level.OLDEST, Short.BYTES, nowMs);
         }
         if (log.nextFirstIndex() <= log.baseIndex()) {
             // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.
-            appendNumber(log, RecordKind.TRIM, log.baseIndex() + 1, Long.BYTES, nowMs);
+            final long firstIndex = log.baseIndex() + 1;
+            final boolean keepsPlain =
+                    mayHaveRuns && log.nextLevel() >= Level.PLAIN_RUNS && log.keepsPlainBelow(firstIndex);
+            final UnsafeBuffer payload = new UnsafeBuffer(new byte[TrimEntry.MAX_LENGTH]);
+            final int length = TrimEntry.encode(payload, firstIndex, keepsPlain);
+            log.appendEntry(RecordKind.TRIM, true, log.term(), nowMs, payload, 0, length);
         }
     }
 

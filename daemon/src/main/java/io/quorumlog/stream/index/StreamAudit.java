@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.Row;
@@ -43,7 +44,7 @@ public final class StreamAudit {
     private long checksum;
     private long liveMessages;
     private boolean countsMissing;
-    private long missingMessages;
+    private long listedMessages;
 
     /** @param firstIndex of the first entry that the log stores; the last one must be less than 2^31 above it */
     public StreamAudit(final long firstIndex) {
@@ -56,7 +57,7 @@ public final class StreamAudit {
             decodeNode(entry);
             checkList(entry.index());
             check(list.size() >= 2, "node ", entry.index(), " has fewer than two pointers");
-        } else if (RecordKind.holdsMessages(entry.kind())) {
+        } else if (RecordKind.holdsMessages(entry.kind()) && !PlainRun.isRun(entry)) {
             message.first(entry);
             do {
                 check(
@@ -126,6 +127,7 @@ public final class StreamAudit {
                     "the stream created at entry ",
                     stream.number,
                     " has a length that differs from its index");
+            listedMessages += StreamRow.holdsRuns(row) ? 0 : stream.length;
             wantLive(stream.trimmed);
         }
     }
@@ -155,7 +157,7 @@ public final class StreamAudit {
                     index,
                     ", which is not a message");
             checksum -= hash(index, MessageEntry.ms(entry), MessageEntry.sequence(entry), 1);
-            liveMessages++;
+            liveMessages += PlainRun.isRun(entry) ? 0 : 1;
         }
     }
 
@@ -177,10 +179,10 @@ public final class StreamAudit {
     }
 
     public long missingMessages() {
-        return missingMessages;
+        return listedMessages - liveMessages;
     }
 
-    /** Returns the number of live messages. */
+    /** Returns the number of live messages, without the runs that carry plain entries. */
     public long finish() {
         Invariant.check(checksum == 0, "a stream points to an entry with another ID or message count than expected");
         return liveMessages;
@@ -206,9 +208,8 @@ public final class StreamAudit {
         long rest = trimmedMessages;
         for (int slot = 0; slot < list.size(); slot++) {
             final long index = list.index(slot);
-            if (countsMissing && index < firstIndex) {
-                missingMessages += Math.max(0, list.count(slot) - Math.max(0, rest));
-            } else if (rest < list.count(slot)) {
+            final boolean isMissing = countsMissing && index < firstIndex;
+            if (!isMissing && rest < list.count(slot)) {
                 check(index >= firstIndex, "a stream needs entry ", index, ", whose file was deleted");
                 wanted.set(bit(index));
                 if (packs.get(bit(index))) {
