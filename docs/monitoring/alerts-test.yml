@@ -267,13 +267,13 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops the node
+              summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops writes
           - exp_labels:
               severity: critical
               job: quorumlog
               instance: node3:7500
             exp_annotations:
-              summary: The disk of node3:7500 is nearly full or will fill within four hours; a full disk stops the node
+              summary: The disk of node3:7500 is nearly full or will fill within four hours; a full disk stops writes
       - eval_time: 30m
         alertname: QuorumlogDamage
       - eval_time: 31m
@@ -412,7 +412,7 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops the node
+              summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops writes
 
   - name: A blank learner is far behind for 40 minutes, and a voter fails after 10
     interval: 1m

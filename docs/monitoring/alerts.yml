@@ -131,7 +131,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The disk of {{ $labels.instance }} is nearly full or will fill within four hours; a full disk stops the node"
+          summary: "The disk of {{ $labels.instance }} is nearly full or will fill within four hours; a full disk stops writes"
 
       - alert: QuorumlogBackupOverdue
         # Compaction waits for 48 hours. A member that is behind may not know the last backup.

@@ -52,9 +52,6 @@ public interface Consensus {
     /** A clause that says how blank members prevent an election; empty if they do not. */
     String electionObstacle();
 
-    /** Whether this member's disk is full of plain entries, so that either retention frees space or the node stops. */
-    boolean awaitsRetention();
-
     /** Makes this leader answer {@link #NOT_NOW} until its commit index rises. The leader must have uncommitted entries. */
     void pauseAppendsUntilCommit();
 

@@ -1,5 +1,6 @@
 package io.quorumlog.connection;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
@@ -39,7 +40,9 @@ public final class WriterChecks {
         if (earlier == 0) {
             return true;
         }
-        result.error(WriterOrder.repeatFrom(earlier)).atOnce();
+        // A client repeats a request after NOLEADER, which is futile while the disks are full.
+        final String noRoom = context.consensus().diskError(DiskUse.DELIVERIES, 0);
+        result.error(noRoom != null ? noRoom : WriterOrder.repeatFrom(earlier)).atOnce();
         return false;
     }
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a pipelined writer's entries in order across leader changes. If a sequence number was refused or lost, this
+ * Keeps a pipelined writer's entries in order across leader changes and full disks. If a sequence number was refused or lost, this
  * connection's higher numbers must be refused too. Otherwise a node that is elected between two requests would append
  * the second one, and the first could never follow.
  */
@@ -79,7 +79,7 @@ public final class WriterOrder {
 
     /** The error for a number that {@linkplain #mustFollow must follow} an earlier one. */
     public static String repeatFrom(final long earlier) {
-        return "NOLEADER the leader has changed, and an earlier request of this writer was"
+        return "NOLEADER the leader has changed or a disk was full, and an earlier request of this writer was"
                 + " not accepted; repeat all unanswered requests in order, from number " + earlier;
     }
 }

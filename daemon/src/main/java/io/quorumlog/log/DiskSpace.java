@@ -26,9 +26,6 @@ public interface DiskSpace {
         return PathListing.EMPTY;
     }
 
-    /** Lets the log use its reserve from now on, because commands can free space. */
-    default void allowReserve() {}
-
     /** Whether the disk cannot take the log's next preallocations. */
     default boolean isAboutToFill() {
         return isUsingReserve();

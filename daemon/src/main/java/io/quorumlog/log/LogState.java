@@ -1,7 +1,5 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.PlainTrimPoint;
-
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.log.format.IndexList;
@@ -13,6 +11,7 @@ import io.quorumlog.state.CompactionState;
 import io.quorumlog.state.FeatureLevel;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.state.NeededFrom;
+import io.quorumlog.state.PlainTrimPoint;
 import io.quorumlog.state.StateMachine;
 import io.quorumlog.state.TrimPoint;
 import org.agrona.DirectBuffer;

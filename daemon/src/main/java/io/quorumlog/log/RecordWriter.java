@@ -1,13 +1,12 @@
 package io.quorumlog.log;
 
-import io.quorumlog.codec.record.TrimEntry;
-
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TrimEntry;
 import io.quorumlog.log.format.FileHeaderRecord;
 import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.log.format.HardStateRecord;
@@ -480,7 +479,8 @@ final class RecordWriter {
             case RecordKind.CLUSTER -> ClusterIdentity.recordVersion(source, offset, length);
             case RecordKind.LEVEL -> FeatureLevel.recordVersion(source, offset);
             case RecordKind.MESSAGE, RecordKind.COPY -> MessageEntry.recordVersion(source, offset);
-            case RecordKind.TRIM -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, TrimEntry.recordVersion(length));
+            case RecordKind.TRIM ->
+                (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, TrimEntry.recordVersion(length));
             case RecordKind.FILE_HEADER -> fileHeaderVersion();
             default -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, RecordKind.version(kind));
         };

@@ -1,6 +1,5 @@
 package io.quorumlog.log;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.Membership;
 
@@ -18,7 +17,6 @@ public final class RecoveredLog {
 
     private LogState state;
     private final int oldestFile;
-    private final boolean mayHaveStreams;
     private final int newestFile;
     private final long lastPosition;
     private final long end;
@@ -44,7 +42,6 @@ public final class RecoveredLog {
             final boolean areIndexesRight,
             final RecoveryReport report) {
         this.state = state;
-        mayHaveStreams = state.hasTable() && state.level().newest() >= Level.STREAMS;
         oldestFile = state.entries().isEmpty() ? NO_FILE : state.entries().oldestFile();
         newestFile = state.entries().isEmpty() ? NO_FILE : state.entries().newestFile();
         this.lastPosition = lastPosition;
@@ -192,9 +189,5 @@ public final class RecoveredLog {
     /** Whether the last retained record is a mark that was written when everything before it was flushed. */
     boolean isMarked() {
         return marked;
-    }
-
-    public boolean mayHaveStreams() {
-        return mayHaveStreams;
     }
 }

@@ -180,9 +180,9 @@ final class Node {
             DormantRetention.check(
                     config.dataDir(), config.retained(), config.membership().size() > 1, System.currentTimeMillis());
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
-            final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             final WriteMode writeMode = config.isMapped() ? WriteMode.MAPPED : WriteMode.DIRECT;
-            try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve, writeMode);
+            try (OpenedLog opened =
+                            LogDirectory.open(config.dataDir(), identity, maxRecordBytes, ReserveMode.USE, writeMode);
                     Scrubber scrubber = newScrubber(opened);
                     TraceFile trace = assembly.openTrace()) {
                 FirstStart.done(config.dataDir());
@@ -245,15 +245,8 @@ final class Node {
             throws IOException, CannotStartException {
         final FlushThread flushThread =
                 new FlushThread(opened, !config.isFsync(), events::wakeUp, this::onFlushFailure);
-        final Replica replica = assembly.startReplica(
-                opened,
-                log,
-                events,
-                tableMemory,
-                flushThread,
-                trace,
-                () -> onFlushFailure(opened.diskFull()),
-                this::onRemoved);
+        final Replica replica =
+                assembly.startReplica(opened, log, events, tableMemory, flushThread, trace, this::onRemoved);
 
         opened.records().onReadDone(events::wakeUp);
         flushThread.start();

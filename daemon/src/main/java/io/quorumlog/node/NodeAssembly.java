@@ -71,7 +71,6 @@ final class NodeAssembly {
             final TableMemory tableMemory,
             final FlushThread flushThread,
             final TraceFile trace,
-            final Runnable onDiskFull,
             final IntConsumer onRemoved)
             throws IOException, CannotStartException {
         if (config.isReadOnly() && (log.lastIndex() == 0 || log.membership().size() > 1)) {
@@ -92,7 +91,6 @@ final class NodeAssembly {
                                 opened.disk(),
                                 tableMemory,
                                 damage -> reportDamage(damage, opened, log.membership()),
-                                onDiskFull,
                                 onRemoved,
                                 new PeersFile(config.dataDir()),
                                 users,

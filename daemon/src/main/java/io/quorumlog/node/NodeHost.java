@@ -25,7 +25,6 @@ record NodeHost(
         DiskSpace diskSpace,
         TableMemory tableMemory,
         Consumer<DamagedLogException> reportDamage,
-        Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,
         UsersWatcher users,
@@ -102,11 +101,6 @@ record NodeHost(
     @Override
     public PendingText metrics() {
         return metricsWriter.write();
-    }
-
-    @Override
-    public void onDiskFull() {
-        stopForFullDisk.run();
     }
 
     @Override

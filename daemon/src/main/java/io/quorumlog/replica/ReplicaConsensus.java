@@ -127,11 +127,6 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
-    public boolean awaitsRetention() {
-        return space.awaitsRetention();
-    }
-
-    @Override
     public void pauseAppendsUntilCommit() {
         raft.pauseProposalsUntilCommit();
     }

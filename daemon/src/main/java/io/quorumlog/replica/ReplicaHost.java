@@ -68,8 +68,8 @@ public interface ReplicaHost {
     /** Background work has met a damaged entry, and continues without it. */
     void onDamage(DamagedLogException damage);
 
-    /** The disk is full, and retention has freed nothing. The node must stop. */
-    void onDiskFull();
+    /** Never called. */
+    default void onDiskFull() {}
 
     /** Another member reports that this one was removed from the cluster. The node must stop. */
     void onRemoved(int reporter);

@@ -106,11 +106,6 @@ record ReplicaSpaceHost(
     }
 
     @Override
-    public void onDiskFull() {
-        environment.host().onDiskFull();
-    }
-
-    @Override
     public void onTableLost() {
         environment.listener().onTableLost();
     }

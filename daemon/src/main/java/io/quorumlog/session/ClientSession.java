@@ -408,8 +408,7 @@ public final class ClientSession {
         if (isEchoing || lateError != null) {
             return context.active() == null ? Wait.CLIENT : context.active().waitsFor();
         }
-        final Wait wait = context.active() != null ? context.active().waitsFor() : outcome.waitsFor();
-        return wait == Wait.LOG && context.consensus().awaitsRetention() ? Wait.SPACE : wait;
+        return context.active() != null ? context.active().waitsFor() : outcome.waitsFor();
     }
 
     /** The number of requests that are answered. It changes when another request becomes the oldest. */

@@ -33,6 +33,9 @@ final class DiskAdmission {
 
     private long allHadRoomNs;
     private long majorityHadRoomNs;
+    /** Plain appends stop later than messages, so their wait starts later too. */
+    private long entriesHadRoomNs;
+
     private long nextWarningNs;
     private long releasedNs;
     private long firstReleasedNs;
@@ -55,16 +58,18 @@ final class DiskAdmission {
         firstReleasedNs = nowNs - 3 * LONGEST_WAIT_NS; // Long ago, whatever the clock's origin is.
         allHadRoomNs = nowNs;
         majorityHadRoomNs = nowNs;
+        entriesHadRoomNs = nowNs;
         nextWarningNs = nowNs;
     }
 
     void onCheck(final long nowNs) {
         allHadRoomNs = capacity.isTight() ? allHadRoomNs : nowNs;
         majorityHadRoomNs = capacity.room(DiskUse.MESSAGES) < 0 ? majorityHadRoomNs : nowNs;
-        if (capacity.hasStreams() && log.refusesClientData() && nowNs >= nextFullWarningNs) {
+        entriesHadRoomNs = isFull(DiskUse.DELIVERIES, 0) ? entriesHadRoomNs : nowNs;
+        if (log.refusesClientData() && nowNs >= nextFullWarningNs) {
             nextFullWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept(
-                    "this member's disk is full, so it stores no new messages. It continues when you free some space, or when the leader has compacted or trimmed the log");
+                    "this member's disk is full, so it stores no new messages or plain entries. It continues when you free some space, or when the leader has compacted or trimmed the log");
         }
         final Capacity low = capacity.lowMember();
         if (low != null) {
@@ -81,6 +86,7 @@ final class DiskAdmission {
     /** Lets writes wait as if the disks had just filled, because the previous leader may have accepted a deletion. */
     void onElected(final long nowNs) {
         majorityHadRoomNs = nowNs;
+        entriesHadRoomNs = nowNs;
     }
 
     /** Lets writes wait again instead of failing, because a command may be about to free space. */
@@ -98,8 +104,9 @@ final class DiskAdmission {
      */
     boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
         final boolean isCleaning = nowNs - cleaning.activeNs() < WAIT_NS;
+        final long hadRoomNs = use == DiskUse.DELIVERIES ? entriesHadRoomNs : majorityHadRoomNs;
         return isFull(use, 0)
-                ? nowNs - Math.min(arrivedNs, Math.max(majorityHadRoomNs, releasedNs))
+                ? nowNs - Math.min(arrivedNs, Math.max(hadRoomNs, releasedNs))
                         < (isCleaning ? LONGEST_WAIT_NS : WAIT_NS)
                 : isCleaning
                         && capacity.hasStreams()
@@ -108,7 +115,7 @@ final class DiskAdmission {
     }
 
     boolean isFull(final DiskUse use, final int bytes) {
-        return (capacity.hasStreams() || use != DiskUse.DELIVERIES) && capacity.room(use) < bytes;
+        return capacity.room(use) < bytes;
     }
 
     @Nullable
@@ -120,15 +127,28 @@ final class DiskAdmission {
         final String repair = capacity.repairAdvice();
         return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
                 + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
-                + (repair != null ? repair : deletionAdvice());
+                + (repair != null ? repair : deletionAdvice(bytes - capacity.room(use)));
     }
 
-    private String deletionAdvice() {
+    private String deletionAdvice(final long lackedBytes) {
+        if (!capacity.hasStreams()) {
+            return plainAdvice(lackedBytes);
+        }
         final String advice = advice();
         return isSpaceHeld() && !needsForcedCleaning()
                 ? advice
                 : "free some space, or remove old messages with XTRIM or DEL"
                         + (advice.isEmpty() ? "" : ", and then " + advice);
+    }
+
+    /** Names the lowest index that frees enough, because a TRIM deletes plain entries for good. */
+    private String plainAdvice(final long lackedBytes) {
+        final long end = log.trimming().firstIndexWithin(log.bytes() - lackedBytes - capacity.fileBytes());
+        final long freedBytes = log.offsets().near(end) - log.offsets().start();
+        final boolean helps = end > log.nextFirstIndex() && freedBytes >= lackedBytes;
+        return "free some space"
+                + (helps ? ", or send TRIM " + end + ", which deletes the plain entries below that index" : "")
+                + ". To have the oldest plain entries deleted in time, set or lower retain-bytes or retain-ms";
     }
 
     /**

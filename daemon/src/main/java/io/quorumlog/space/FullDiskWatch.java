@@ -1,25 +1,21 @@
 package io.quorumlog.space;
 
-import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
-import io.quorumlog.raft.RoleKind;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Stops a node if its disk stays full and nothing can be deleted. Such a member accepts no appends, so it must give way
- * to members with space. It keeps running if the others could not accept writes without it.
- */
+/** Makes a leader give way if its disk alone is too full for plain entries, because it would block all appends. */
 final class FullDiskWatch {
-    /** How long a member on a full disk waits for a leader to free space before it stops. */
-    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Long enough for retention to free space, and shorter than a write waits for space. */
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** The pause between two transfers. A transfer that fails blocks writes for an election timeout. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final SpaceHost host;
     private final Raft raft;
     private final ReplicaLog log;
     private final MemberCapacity capacity;
-    private long deadlineNs;
-    private long watchedFirstIndex;
+    private long dueNs;
 
     FullDiskWatch(
             final SpaceHost host,
@@ -31,28 +27,18 @@ final class FullDiskWatch {
         this.raft = raft;
         this.log = log;
         this.capacity = capacity;
-        deadlineNs = nowNs + WAIT_NS;
+        dueNs = nowNs + WAIT_NS;
     }
 
-    void onCheck(final boolean hasExpiredEntries, final long nowNs) {
-        final DiskSpace disk = host.diskSpace();
-        // A full leader blocks all appends, so routine trims that free no file do not extend its deadline.
-        final boolean isTrimming =
-                log.firstIndex() > watchedFirstIndex && (raft.role() != RoleKind.LEADER || hasExpiredEntries);
-        watchedFirstIndex = log.firstIndex();
-        if (isTrimming
-                || disk.isDeleting()
-                || !disk.isUsingReserve()
-                || raft.leaderId() == Raft.NONE
-                || (capacity.hasStreams() && !capacity.haveOthersRoom())) {
-            deadlineNs = nowNs + WAIT_NS;
-        } else if (nowNs >= deadlineNs) {
-            deadlineNs = Long.MAX_VALUE;
-            if (raft.role() != RoleKind.LEADER && log.refusesClientData()) {
-                host.onWarning("this member has no space for the entries that precede the next trim. Free"
-                        + " some space; or, if all other members are running and up to date, wipe this member");
-            }
-            host.onDiskFull();
+    /** Transfers the leadership if that is due. A leader that is about to free space keeps it, because a successor would start over. */
+    void onCheck(final boolean isFreeingSpace, final long nowNs) {
+        final int successor = capacity.successorForAppends();
+        if (successor == 0 || (isFreeingSpace && log.mayUseReserve())) {
+            dueNs = nowNs + WAIT_NS;
+        } else if (nowNs >= dueNs && raft.transferLeadership(successor) == null) {
+            dueNs = nowNs + PAUSE_NS;
+            host.onWarning("this member's disk is too full for new entries, so it transfers the leadership to member "
+                    + successor + ". Free some space on this disk");
         }
     }
 }

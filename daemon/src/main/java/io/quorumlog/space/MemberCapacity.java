@@ -53,6 +53,7 @@ final class MemberCapacity {
     private long nowNs;
     private int voters;
     private int unknownVoter;
+    private boolean isLeader;
     private boolean hasStreams;
     private boolean isTight;
     private long checkpointBytes;
@@ -71,8 +72,8 @@ final class MemberCapacity {
 
     void report(final AppendReply reply) {
         reply.diskNearlyFull(votes(own.member, reply) && isNearlyFull()).lowOnMemory(own.isLowOnMemory);
-        if (log.checkpointStart() > 0 && own.diskBytes > 0) {
-            reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, log.bytes());
+        if (own.diskBytes > 0) {
+            reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, own.logBytes);
         }
     }
 
@@ -132,14 +133,17 @@ final class MemberCapacity {
     /** To be called before an iteration's requests. {@code ledTerm} is 0 unless this member leads. */
     void update(final long ledTerm, final Streams streams, final long agreedRetainFreeBytes, final long now) {
         nowNs = now;
+        isLeader = ledTerm > 0;
         own.diskBytes = disk.totalBytes();
         own.freeBytes = disk.isUsingReserve() ? 0 : usableBytes();
-        if (!hasStreams && streams.count() > 0) {
-            hasStreams = true;
-            disk.allowReserve();
+        own.logBytes = log.bytes();
+        own.largestFileBytes = log.offsets().largestFile();
+        own.matchIndex = log.lastIndex();
+        if (own.diskBytes > 0) {
             log.limitFileBytes(own.fileBytes());
         }
-        for (int i = 0; ledTerm == 0 && i < reports.size(); i++) {
+        hasStreams = hasStreams || streams.count() > 0;
+        for (int i = 0; !isLeader && i < reports.size(); i++) {
             reports.at(i).forgetRequests();
             reports.at(i).lacksSpace = false;
         }
@@ -149,10 +153,7 @@ final class MemberCapacity {
         unknownVoter = 0;
         checkpointBytes = streams.checkpointBytes();
         retainFreeBytes = agreedRetainFreeBytes;
-        if (log.checkpointStart() > 0) {
-            own.largestFileBytes = log.offsets().largestFile();
-        }
-        if (log.checkpointStart() > 0 && ledTerm > 0) {
+        if (isLeader) {
             addFollowers(ledTerm);
         }
         isTight = leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < 0;
@@ -217,7 +218,7 @@ final class MemberCapacity {
         known.add(report);
     }
 
-    /** Whether this process has seen a stream. A log of only plain entries has nothing to clean, and may fill its disks. */
+    /** Whether this process has seen a stream. A log of only plain entries has nothing to clean. */
     boolean hasStreams() {
         return hasStreams;
     }
@@ -230,6 +231,11 @@ final class MemberCapacity {
     boolean isNearlyFull() {
         return disk.isUsingReserve()
                 || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
+    }
+
+    /** Whether this member's disk is too full for plain entries. */
+    boolean isOwnDiskFull() {
+        return room(own, DiskUse.DELIVERIES) < 0;
     }
 
     boolean isAnyNearlyFull() {
@@ -418,13 +424,33 @@ final class MemberCapacity {
         return least;
     }
 
-    /** Whether the cluster could take new messages without this leader. */
-    boolean haveOthersRoom() {
-        int lacking = 1;
-        for (int i = 1; i < known.size(); i++) {
-            lacking += room(known.get(i), DiskUse.MESSAGES) < 0 ? 1 : 0;
+    /**
+     * If this leader's disk is too full for plain entries, but a majority has ample room without it, the follower with the
+     * most free space; otherwise 0.
+     */
+    int successorForAppends() {
+        if (!isLeader || !isOwnDiskFull()) {
+            return 0;
         }
-        return lacking <= spare;
+        Capacity best = own;
+        int able = 0;
+        for (int i = 0; i < reports.size(); i++) {
+            final Capacity report = reports.at(i);
+            if (directory.members().isVoter(report.member) && hasAmpleRoom(report)) {
+                able++;
+                best = best == own || report.freeBytes > best.freeBytes ? report : best;
+            }
+        }
+        return 2 * able > directory.members().voters() ? best.member : 0;
+    }
+
+    /** A member that runs 0.10 reports its free space only if it has a table. Otherwise it only says whether it is nearly full. */
+    private boolean hasAmpleRoom(final Capacity follower) {
+        return host.isConnected(follower.member)
+                && nowNs <= follower.currentUntilNs
+                && (follower.state == Capacity.State.UNKNOWN
+                        ? isNearlyFull() && !follower.isNearlyFull
+                        : room(follower, DiskUse.MESSAGES) >= 0);
     }
 
     /** If only this leader's disk keeps the cleaner from copying, the follower with the most space for copies; otherwise 0. */

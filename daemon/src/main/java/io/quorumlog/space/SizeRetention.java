@@ -1,5 +1,6 @@
 package io.quorumlog.space;
 
+import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
@@ -25,6 +26,8 @@ final class SizeRetention {
     private static final long ONE_LOAD_NS = TimeUnit.SECONDS.toNanos(10);
     /** A trim that follows another this soon shows that the earlier one has freed too little. */
     private static final long SOON_NS = TimeUnit.SECONDS.toNanos(1);
+    /** How long the members get to report the space that a trim has freed. */
+    private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final SpaceHost host;
     private final ReplicaLog log;
@@ -33,6 +36,7 @@ final class SizeRetention {
     private final MemberCapacity capacity;
     private final LongSupplier copiedBytes;
     private boolean isTooSmall;
+    private long stoppedSinceNs;
     private long stepNs;
     private int newestFileAtStep;
 
@@ -50,6 +54,7 @@ final class SizeRetention {
         this.retention = retention;
         this.capacity = capacity;
         this.copiedBytes = copiedBytes;
+        stoppedSinceNs = nowNs;
         stepNs = nowNs - ONE_LOAD_NS;
     }
 
@@ -68,7 +73,8 @@ final class SizeRetention {
         }
         // If other files make the value unreachable, entries are deleted only to keep the disk from filling.
         return disk.isUsingReserve()
-                || (disk.freeBytes() < wanted && (!isUnreachable(wanted) || capacity.isNearlyFull()));
+                || (disk.freeBytes() < wanted
+                        && (!isUnreachable(wanted) || capacity.isNearlyFull() || capacity.isOwnDiskFull()));
     }
 
     /**
@@ -115,6 +121,7 @@ final class SizeRetention {
     /** Trims for a voter that needs space now. */
     void serveRequests(final Raft raft, final long nowNs) {
         if (log.nextFirstIndex() > Math.max(1, log.firstIndex())) {
+            stoppedSinceNs = nowNs;
             return;
         }
         final Retained limits = retention.limits();
@@ -125,9 +132,52 @@ final class SizeRetention {
                 limits.bytes() > 0 ? capacity.requester(report -> report.overSizeLimitAt, isOverSizeLimit(limits)) : 0;
         if (lowOnSpace != 0) {
             trimIfNew(raft, step(nowNs), TrimCause.RETAIN_FREE_BYTES, lowOnSpace);
-        } else if (overLimit != 0) {
-            trimIfNew(raft, log.trimming().trimIndexToFree(1, true), TrimCause.RETAIN_BYTES, overLimit);
+        } else if (overLimit != 0 && !mayDisplacePlainEntries()) {
+            trimOneFile(raft, overLimit);
+        } else if (!isFullOfPlainEntries(limits.bytes())) {
+            stoppedSinceNs = nowNs;
+        } else if (nowNs - stoppedSinceNs >= SETTLE_NS) {
+            stoppedSinceNs = nowNs;
+            trimOneFile(raft, capacity.limiting(DiskUse.DELIVERIES).member);
         }
+    }
+
+    /** Whether the log has plain entries, and may exceed its limit only because of the cleaner's copies. */
+    private boolean mayDisplacePlainEntries() {
+        return log.mayHaveMessagesOrCopies() && log.lastClientIndex() >= log.nextFirstIndex();
+    }
+
+    /**
+     * Whether appends have stopped because the limit leaves a disk too little free space. They would then never resume.
+     * If streams or other programs have filled the disk, writes are refused instead.
+     */
+    private boolean isFullOfPlainEntries(final long limit) {
+        if (limit == 0
+                || capacity.room(DiskUse.DELIVERIES) >= 0
+                || capacity.successorForAppends() != 0
+                || log.mayHaveMessagesOrCopies()) {
+            return false;
+        }
+        final Capacity full = capacity.limiting(DiskUse.DELIVERIES);
+        final long neededBytes = capacity.neededBytes(full, DiskUse.DELIVERIES);
+        final long usableBytes = full.logBytes + full.freeBytes;
+        final boolean limitNeedsHeadroom = usableBytes >= Math.max(limit, 2 * neededBytes);
+        final boolean limitExceedsDisk =
+                limit > full.diskBytes - 2 * neededBytes && usableBytes > full.diskBytes / 3 * 2;
+        return (limitNeedsHeadroom || limitExceedsDisk) && hasDeletedAll(full);
+    }
+
+    /** Whether a member has deleted what was trimmed. Its files may end at other indexes than the leader's. */
+    private boolean hasDeletedAll(final Capacity member) {
+        return !log.trimming().isTrimPending()
+                && !disk.isDeleting()
+                && member.state == Capacity.State.CURRENT
+                && member.matchIndex >= log.trimming().trimIndex()
+                && member.logBytes <= log.bytes() + member.largestFileBytes;
+    }
+
+    private void trimOneFile(final Raft raft, final int member) {
+        trimIfNew(raft, log.trimming().trimIndexToFree(1, true), TrimCause.RETAIN_BYTES, member);
     }
 
     private void trimIfNew(final Raft raft, final long first, final TrimCause cause, final int member) {
@@ -146,6 +196,8 @@ final class SizeRetention {
         stepNs = nowNs;
         newestFileAtStep = log.newestFile();
         return log.trimming()
-                .trimIndexToFree(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), capacity.isAnyNearlyFull());
+                .trimIndexToFree(
+                        sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun),
+                        capacity.isAnyNearlyFull() || capacity.isTight());
     }
 }

@@ -63,9 +63,6 @@ public interface SpaceHost {
     /** Called when background work has found a damaged entry, and continues without it. */
     void onDamage(DamagedLogException damage);
 
-    /** Called when the disk is full and retention has freed nothing. The node must stop. */
-    void onDiskFull();
-
     /** Called when this leader has to start with an empty table, because a damaged log was truncated before its checkpoint. */
     void onTableLost();
 

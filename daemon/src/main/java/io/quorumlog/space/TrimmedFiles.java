@@ -69,7 +69,7 @@ final class TrimmedFiles {
             waitsSinceNs = NOT_WAITING;
             return;
         }
-        final boolean isLowOnSpace = (capacity.hasStreams() && capacity.room(DiskUse.MESSAGES) < 0)
+        final boolean isLowOnSpace = capacity.room(DiskUse.MESSAGES) < 0
                 || capacity.isNearlyFull()
                 || retention.sizes().isBelowFreeBytes(retention.limits());
         waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;

@@ -192,11 +192,6 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     @Override
-    public void allowReserve() {
-        space.reserve().allowUse();
-    }
-
-    @Override
     public boolean isAboutToFill() {
         return isUsingReserve() || freeBytes() < 2 * space.stepBytes();
     }

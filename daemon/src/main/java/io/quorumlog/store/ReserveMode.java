@@ -4,8 +4,6 @@ package io.quorumlog.store;
 public enum ReserveMode {
     /** Leaves the reserve untouched. Used by tools. */
     IGNORE,
-    /** Allocates the reserve but never uses it. Without retention or streams, the space would only postpone the shutdown. */
-    KEEP,
-    /** Uses the reserve when the disk is full, so that retention can free space. */
+    /** Uses the reserve when the disk is full, so that a deletion can free space. */
     USE
 }

@@ -20,7 +20,7 @@ public final class SpaceReserve {
 
     private final Path directory;
     private final FileSpace files;
-    private volatile ReserveMode mode;
+    private final ReserveMode mode;
     private final long unitBytes;
     private final ReserveFloors floors;
     private volatile long bytes;
@@ -38,19 +38,12 @@ public final class SpaceReserve {
         bytes = directory.resolve(NAME).toFile().length();
     }
 
-    /** Changes {@link ReserveMode#KEEP} to {@link ReserveMode#USE}. */
-    public void allowUse() {
-        if (mode == ReserveMode.KEEP) {
-            mode = ReserveMode.USE;
-        }
-    }
-
     /** Whether a part of the reserve is in use. */
     boolean isInUse() {
         return floors.isInUse(bytes);
     }
 
-    public long missingBytes() {
+    long missingBytes() {
         return Math.max(0, floors.totalBytes() - bytes);
     }
 
@@ -59,21 +52,15 @@ public final class SpaceReserve {
         return floors.allows(kind, batchBytes, bytes);
     }
 
-    /**
-     * Allocates the file from its first byte, because a restored file may be sparse.
-     *
-     * @throws NoSpaceException if the disk is too full and the mode does not allow using the reserve
-     */
+    /** Allocates as much of the file as fits, from its first byte, because a restored file may be sparse. */
     synchronized void allocate() {
         bytes = 0;
         try {
             while (isInUse()) {
                 grow();
             }
-        } catch (final NoSpaceException e) {
-            if (mode != ReserveMode.USE) {
-                throw e;
-            }
+        } catch (final NoSpaceException full) {
+            // The node starts on its reserve, so that a deletion can free space.
         }
     }
 

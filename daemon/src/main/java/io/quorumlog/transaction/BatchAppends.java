@@ -71,8 +71,11 @@ final class BatchAppends {
         if (transaction.condition() != Transaction.UNCONDITIONAL && transaction.condition() != log.lastClientIndex()) {
             return result.error("CONFLICT last is " + log.lastClientIndex());
         }
+        if (context.consensus().awaitsDisk(DiskUse.DELIVERIES, context.request().arrivedNs())) {
+            return result.outcome(Outcome.POLL_SPACE);
+        }
         final String noRoom = context.consensus().diskError(DiskUse.DELIVERIES, 0);
-        return noRoom == null ? null : writer != 0 ? result.outcome(Outcome.POLL_SPACE) : result.error(noRoom);
+        return noRoom == null ? null : result.error(noRoom).atOnce();
     }
 
     /** Refuses a repeated transaction that has other commands than appends, because the log does not hold their replies. */

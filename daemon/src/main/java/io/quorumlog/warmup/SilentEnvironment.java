@@ -87,9 +87,6 @@ public interface SilentEnvironment extends ReplicaHost, ReplicaListener {
     default void onDamage(final DamagedLogException damage) {}
 
     @Override
-    default void onDiskFull() {}
-
-    @Override
     default void onRemoved(final int reporter) {}
 
     @Override

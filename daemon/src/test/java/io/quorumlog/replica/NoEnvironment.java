@@ -83,11 +83,6 @@ public record NoEnvironment(
     }
 
     @Override
-    public void onDiskFull() {
-        notices.add("STOP");
-    }
-
-    @Override
     public void onTableLost() {
         throw new AssertionError("the table was lost");
     }

@@ -2,7 +2,6 @@ package io.quorumlog.replica;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.ClientInfo;
@@ -377,7 +376,7 @@ class TrimmedReplicaTest {
     }
 
     @Test
-    void memberOnAFullDiskKeepsRunningWhileItTrimsABacklog() {
+    void memberOnAFullDiskTrimsABacklog() {
         retained = Retained.ALL;
         start(Level.NEWEST);
         for (int i = 0; i < 8; i++) {
@@ -390,18 +389,6 @@ class TrimmedReplicaTest {
 
         seconds(15);
         assertTrue(log.firstIndex() > 5);
-        assertFalse(notices.contains("STOP"));
-    }
-
-    @Test
-    void memberOnAFullDiskStopsIfRetentionFreesNothing() {
-        retained = new Retained(0, 3_600_000, 0);
-        start(Level.NEWEST);
-        disk.isUsingReserve = true;
-        seconds(9);
-        assertEquals(List.of(), notices);
-        seconds(2);
-        assertEquals(List.of("STOP"), notices);
     }
 
     @Test

@@ -237,11 +237,6 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
-    public boolean awaitsRetention() {
-        return false;
-    }
-
-    @Override
     public void pauseAppendsUntilCommit() {}
 
     @Override

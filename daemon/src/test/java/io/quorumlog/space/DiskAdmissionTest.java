@@ -78,7 +78,6 @@ class DiskAdmissionTest {
         final String expected = leader.ask(request);
         assertFalse(expected.startsWith("-"), expected);
         for (final Member each : cluster.members) {
-            assertFalse(each.environment.notices().contains("STOP"), "member " + each.id + " has stopped");
             assertEquals(expected, each.ask(request));
         }
     }
@@ -319,18 +318,6 @@ class DiskAdmissionTest {
         assertEquals(last, leader.log.lastIndex());
     }
 
-    @Test
-    void followerWithoutSpaceForPlainEntriesSaysWhatToDoBeforeItStops() {
-        start("off", 2048, 2048, 2048);
-        final Member full = cluster.members.get(2);
-        exhaust(full);
-        write(1, "APPEND plain");
-
-        cluster.run(11_000);
-
-        find("(?s)(WARN this member has no space .* wipe this member.*STOP)", full.environment.notices());
-    }
-
     @ParameterizedTest
     @CsvSource({"4,true", "12,false"})
     void followerOnItsReserveStoresATransactionOnlyIfEnoughIsLeft(final int messages, final boolean isStored) {
@@ -371,7 +358,7 @@ class DiskAdmissionTest {
     }
 
     @Test
-    void registrationOnALowReserveIsEndedButAWritersAppendKeepsWaiting() {
+    void registrationOnALowReserveIsEndedAndAWritersAppendIsRefused() {
         start("off", 512, 512, 512);
         write(1, BACKLOG);
         final String append = leader.register();
@@ -385,22 +372,7 @@ class DiskAdmissionTest {
 
         assertTrue(registration.session.isFinished());
         find("(the leader's disk is full)", leader.environment.notices());
-        assertEquals("", leader.client.replies());
-        cluster.members.forEach(each -> each.disk.otherBytes = 0);
-        find("^(:\\d+)$", leader.ask());
-    }
-
-    /** Without streams, retention frees the space or the node stops, so the wait has a limit of its own. */
-    @Test
-    void plainAppendWaitsForRetention() {
-        start("off", 512, 512, 512);
-        leader.disk.fill();
-        leader.client.send("APPEND x");
-
-        cluster.run(20 * ScriptedCluster.ELECTION_TIMEOUT_MS);
-
-        leader.disk.otherBytes = 0;
-        find("^(:\\d+)$", leader.ask());
+        find("^(-OOM)", leader.client.replies());
     }
 
     @ParameterizedTest

@@ -128,12 +128,29 @@ final class MemberRoomTest {
 
         setFree(1, AMPLE, AMPLE + GIB);
         assertTrue(capacity.isTight());
-        assertTrue(capacity.haveOthersRoom());
+        assertEquals(second, capacity.successorForAppends());
         assertEquals(second, capacity.successorForCleaning());
 
         setFree(1, AMPLE, 1);
-        assertFalse(capacity.haveOthersRoom());
+        assertEquals(0, capacity.successorForAppends());
         assertEquals(0, capacity.successorForCleaning());
+    }
+
+    /** Without a table, a member that runs 0.10 reports no free space. */
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void leadershipMovesToAnOlderFollowerOnlyIfItIsNotNearlyFull(final boolean isNearlyFull, final boolean moves) {
+        disk.free = 1;
+        for (final int member : new int[] {first, second}) {
+            capacity.onReply(
+                    member,
+                    new AppendReply()
+                            .wrapAndEncode(new UnsafeBuffer(new byte[256]), 0, member, TERM)
+                            .diskNearlyFull(isNearlyFull));
+        }
+        update(0, 0);
+
+        assertEquals(moves, capacity.successorForAppends() != 0);
     }
 
     /** A disk is low below a quarter, and optional copies stop 4 GiB earlier. */

@@ -1,7 +1,6 @@
 package io.quorumlog.space;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.log.Retained;
@@ -10,34 +9,49 @@ import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
 import org.junit.jupiter.api.Test;
 
-/** The disks have room for {@code retain-bytes}, but not for the cleaner's copies as well. */
+/** The disks have room for {@code retain-bytes}, but not for the streams as well. */
 final class RetainBytesFullDiskTest {
     private final ScriptedCluster cluster =
             new ScriptedCluster(3, ScriptedCluster.FILE_BYTES, id -> TableLimits.DEFAULT);
 
     @Test
-    void copiesCountTowardsTheLimitBeforeANodeWouldStop() {
-        final Member leader = restartAll();
-        write(leader, "XADD s * f", 75);
-        write(leader, "APPEND", 12);
+    void copiesDisplaceNoPlainEntry() {
+        final Member leader = restartAll(350);
+        write(leader, "XADD s * f", 90);
         leader.ask("TRIM " + leader.ask("APPEND first").substring(1));
         cluster.run(10_000);
-        assertEquals(":1", leader.ask("DEL s"));
-        cluster.run(1000);
+        write(leader, "APPEND", 100);
+        assertTrue(leader.log.bytes() > 350 << 10);
 
-        // A member that starts without streams refuses no write until its disk is full.
-        write(restartAll(), "APPEND", 250);
+        cluster.members.forEach(each -> each.disk.fill());
+        cluster.run(5000);
 
-        cluster.run(12_000);
-        for (final Member member : cluster.members) {
-            assertFalse(member.environment.notices().contains("STOP"));
-        }
+        assertRefusedAndFirstEntryKept(leader);
     }
 
-    private Member restartAll() {
+    @Test
+    void messagesWithinTheLimitDisplaceNoPlainEntry() {
+        final Member leader = restartAll(480);
+        leader.ask("APPEND first");
+        write(leader, "XADD s * f", 150);
+
+        for (int i = 0; i < 100; i++) {
+            leader.ask("APPEND " + "v".repeat(2000));
+        }
+
+        assertRefusedAndFirstEntryKept(leader);
+    }
+
+    private static void assertRefusedAndFirstEntryKept(final Member leader) {
+        final String entry = leader.ask("READ 0 COUNT 1");
+        assertTrue(entry.endsWith("first"), entry);
+        assertEquals("-OOM", leader.ask("APPEND last").split(" ", 2)[0]);
+    }
+
+    private Member restartAll(final int limitKib) {
         for (final Member member : cluster.members) {
             cluster.cutOff(member);
-            member.retention = new Retained(350 << 10, 0, 0);
+            member.retention = new Retained(1024L * limitKib, 0, 0);
             member.disk.size = 512 << 10;
             member.restart();
         }

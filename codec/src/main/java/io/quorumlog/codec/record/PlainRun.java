@@ -70,7 +70,6 @@ public final class PlainRun {
         return buffer.getLong(offset + LogRecord.INDEX_OFFSET, LITTLE_ENDIAN);
     }
 
-
     /**
      * Writes a run's payload again, without the records below an index, and returns its length. The run's last record must stay.
      */

@@ -10,7 +10,6 @@ import io.quorumlog.connection.WriterChecks;
 import io.quorumlog.connection.reply.IndexReply;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Await;
-import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 
 /** APPENDONCE and APPENDIFONCE. They allocate only for an error. */
@@ -52,9 +51,9 @@ public final class AppendOnceCommands implements ConnectionHandler {
         if (condition != UNCONDITIONAL && condition != log.lastClientIndex()) {
             return result.error("CONFLICT last is " + log.lastClientIndex());
         }
-        // After a refusal, a higher number in the pipeline could pass over this one.
-        if (context.consensus().diskError(DiskUse.DELIVERIES, 0) != null) {
-            return result.outcome(Outcome.POLL_SPACE);
+        final String noRoom = context.consensus().diskError(DiskUse.DELIVERIES, 0);
+        if (noRoom != null) {
+            return result.error(noRoom).atOnce(); // This also holds back the writer's higher numbers.
         }
         final int payload = request.argumentCount() - 1;
         final boolean isAppended = context.writers()

@@ -33,7 +33,7 @@ public final class RetentionLogger {
                     log.level());
         }
         if (disk.isUsingReserve()) {
-            LOG.warn("the disk is full: this member is using its reserve, and is waiting for retention to free space");
+            LOG.warn("the disk is full: this member is using its reserve. Free some space");
         }
     }
 }

@@ -121,10 +121,6 @@ public final class LogDirectory implements AutoCloseable {
             LibC.require();
             final DamageRepair repair = new DamageRepair(directory, locked.files);
             final RecoveredLog recovered = locked.recover(identity, repair, acceptsLoss);
-            if (recovered.mayHaveStreams()) {
-                reserve.allowUse();
-                reserve.ensureSlack();
-            }
             final long end = recovered.isEmpty() ? RecordStream.NONE : recovered.end();
             return new OpenedLog(
                     locked,

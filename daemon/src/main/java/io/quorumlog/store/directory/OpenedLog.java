@@ -6,7 +6,6 @@ import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.store.ChronicleRecordStream;
 import io.quorumlog.store.FileForce;
-import io.quorumlog.store.os.NoSpaceException;
 import java.nio.file.Path;
 
 /**
@@ -91,11 +90,6 @@ public final class OpenedLog implements AutoCloseable {
     /** The state of the log's disk. */
     public DiskSpace disk() {
         return stream;
-    }
-
-    /** The error with which a node stops when retention can't free the disk. */
-    public NoSpaceException diskFull() {
-        return new NoSpaceException(directory.path(), stream.space().reserve().missingBytes(), stream.freeBytes());
     }
 
     public ChronicleRecordStream records() {

@@ -1,7 +1,6 @@
 package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.PlainRun;
-
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowKind;
