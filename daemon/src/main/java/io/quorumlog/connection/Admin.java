@@ -45,7 +45,14 @@ public interface Admin {
     @Nullable
     String erasureObstacle(long index);
 
-    /** Trims the log below an index, and copies the live messages there at once. Returns false if Raft accepts nothing now. */
+    /** Like {@link #erasureObstacle}, but a lack of disk space does not count. */
+    @Nullable
+    String copyObstacle(long index);
+
+    /**
+     * Copies the live data below an index at once, and trims the log there: now, or after its plain entries are carried. Returns false
+     * if Raft accepts nothing now.
+     */
     boolean erase(long index);
 
     /** Starts to list the paths beside the log that may hold messages, and that no erasure deletes. */

@@ -8,11 +8,35 @@ import org.jspecify.annotations.Nullable;
 
 /** This member's log, as commands read it. A call that needs the disk must be {@linkplain DiskReads#defer deferred}. */
 public interface LogView {
-    /** Index of the first readable, committed entry with at least this timestamp; otherwise the commit index plus one. */
+    /** The answer while this node lacks what it needs to read carried plain entries. */
+    long UNKNOWN = -1;
+
+    /**
+     * Index of the first committed entry with at least this timestamp; otherwise the commit index plus one. It is below
+     * {@link #firstIndex()} if the time is in the trimmed part of the log.
+     */
     long firstIndexAt(long timestampMs);
 
-    /** Index of the first entry that clients may read, at least 1. All earlier entries are trimmed. */
+    /** The index from which the readable plain entries have at least this timestamp; at most the commit index plus one, or {@link #UNKNOWN}. */
+    long firstPlainIndexAt(long timestampMs);
+
+    /** The first index that is not trimmed, at least 1. Of the earlier entries, only carried plain ones can be read. */
     long firstIndex();
+
+    /** The first index once all trims in the log are committed. */
+    long nextFirstIndex();
+
+    /** The index below which plain entries are deleted, at least 1. */
+    long plainTrimPoint();
+
+    /**
+     * Tells whether a reader of plain entries would miss one. Returns 0 if not, and otherwise the index from which it can read again, or
+     * {@link #UNKNOWN}.
+     */
+    long endOfGapAt(long index);
+
+    /** The bytes of a carried entry's record, from an offset to the end of their piece. {@link #endOfGapAt} must be 0 for it. */
+    DirectBuffer carriedBytes(long index, int offset);
 
     /** Index of the entry before the first one that this node still has; 0 if it has all. */
     long baseIndex();
@@ -44,9 +68,10 @@ public interface LogView {
 
     /**
      * Reads the next committed client entry at or after the cursor into {@code view}, verifies its checksum, and moves
-     * the cursor past it. If there is none yet, the cursor stops at the first index that may become one.
+     * the cursor past it. If there is none yet, the cursor stops at the first index that may become one. Of a large entry up to
+     * {@link #baseIndex()}, the view covers only the start, and {@link #carriedBytes} has the rest.
      *
-     * @return false if no such entry is committed
+     * @return false if no such entry is committed, or the cursor is at a {@linkplain #endOfGapAt gap}
      */
     boolean readEntry(EntryCursor cursor, LogRecord view);
 

@@ -153,13 +153,13 @@ public final class LogTrimming {
                 || hasFileBefore(state.trimmedBefore().value());
     }
 
-    /** Whether a trimmed client entry is still in a file whose deletion has not started. */
+    /** Whether a deleted client entry is still in a file whose deletion has not started. */
     public boolean hasTrimmedEntries() {
         return state.files().oldest() > oldestOnDisk
-                || log.lastClientIndexAtMost(Math.max(0, log.firstIndex() - 1)) > state.baseIndex();
+                || log.lastClientIndexAtMost(log.plainTrimPoint() - 1) > state.baseIndex();
     }
 
-    /** Whether a trimmed client entry would stay on disk even if all released files were deleted. */
+    /** Whether a deleted client entry would stay on disk even if all released files were deleted. */
     public boolean hasUnreleasedTrimmedEntries() {
         final LogFiles files = state.files();
         int kept = files.newest();
@@ -167,7 +167,7 @@ public final class LogTrimming {
                 && (state.entries().firstIndex(kept) > state.releasedBefore() || files.stateOffset(kept) == 0)) {
             kept--;
         }
-        return log.lastClientIndexAtMost(Math.max(0, log.firstIndex() - 1))
+        return log.lastClientIndexAtMost(log.plainTrimPoint() - 1)
                 >= Math.max(state.baseIndex() + 1, state.entries().firstIndex(kept));
     }
 

@@ -98,7 +98,7 @@ public final class ReplicaLog implements RaftLog {
         final long index = state.lastIndex() + 1;
         checkEntry(kind, term, index);
         final long timestamp = Math.max(timestampMs, state.lastTimestampMs());
-        if (!writer.isInBatch() && rolls.rollsBefore(kind, timestamp, payload, offset)) {
+        if (!writer.isInBatch() && (rolls.rollsBefore(kind, timestamp, payload, offset) || endsFile(kind, hasMore))) {
             writer.rollEarly();
         }
         final long position = writer.entry(kind, hasMore, index, term, timestamp, payload, offset, length);
@@ -117,7 +117,8 @@ public final class ReplicaLog implements RaftLog {
         if (index <= state.lastIndex()) {
             listener.onTruncated(index);
         } else if (!writer.isInBatch()
-                && rolls.rollsBefore(entry.kind(), entry.timestampMs(), entry.buffer(), LogRecord.HEADER_LENGTH)) {
+                && (rolls.rollsBefore(entry.kind(), entry.timestampMs(), entry.buffer(), LogRecord.HEADER_LENGTH)
+                        || endsFile(entry.kind(), entry.hasMore()))) {
             writer.rollEarly();
         }
         final long position = writer.entry(entry);
@@ -137,15 +138,24 @@ public final class ReplicaLog implements RaftLog {
 
     @Override
     public void reserveBatch(final int recordBytes) {
-        // A file can become the log's first one only if all entries before it are committed while it is open.
-        if (writer.fileBytes() >= maxFileBytes
-                && state.commitIndex() >= state.entries().newestFirstIndex()) {
+        if (isFileAtLimit()) {
             writer.rollEarly();
         }
         writer.reserveBatch(recordBytes);
     }
 
-    /** Lets the next atomic batch start a new file once the current one has this size. */
+    /** A plain entry outside a batch obeys the limit on a file's size, as a batch does. */
+    private boolean endsFile(final byte kind, final boolean hasMore) {
+        return isFileAtLimit() && kind == RecordKind.CLIENT && !hasMore;
+    }
+
+    private boolean isFileAtLimit() {
+        // A file can become the log's first one only if all entries before it are committed while it is open.
+        return writer.fileBytes() >= maxFileBytes
+                && state.commitIndex() >= state.entries().newestFirstIndex();
+    }
+
+    /** Lets the next atomic batch or plain entry start a new file once the current one has this size. */
     public void limitFileBytes(final long bytes) {
         maxFileBytes = bytes;
     }
@@ -328,13 +338,13 @@ public final class ReplicaLog implements RaftLog {
         return file == newestFile() ? lastIndex() + 1 : state.entries().firstIndex(file + 1);
     }
 
-    /** The first readable index up to {@code limit} with a timestamp of at least this one; otherwise {@code limit + 1}. */
-    public long firstIndexAt(final long timestampMs, final long limit) {
+    /** The first stored index from {@code from} to {@code limit} with a timestamp of at least this one; otherwise {@code limit + 1}. */
+    public long firstIndexAt(final long timestampMs, final long from, final long limit) {
         if (timestampMs > lastTimestampMs()) {
             return limit + 1;
         }
         long high = Math.min(limit + 1, endIndexOfFileAt(timestampMs));
-        long low = Math.min(limit + 1, Math.max(firstIndex(), firstIndexOfFileAt(timestampMs)));
+        long low = Math.min(limit + 1, Math.max(from, firstIndexOfFileAt(timestampMs)));
         while (low < high) {
             // The roundest index, so that a search that is repeated after a disk read probes the same ones although the
             // log grows.

@@ -36,6 +36,7 @@ import io.quorumlog.space.SpaceManager;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
+import io.quorumlog.stream.plain.CarriedEntries;
 import io.quorumlog.stream.queue.DeliveryTimeWriter;
 import io.quorumlog.stream.queue.LagCollector;
 import io.quorumlog.stream.queue.OutageTracker;
@@ -176,6 +177,7 @@ public final class Replica implements ReplicaPort {
         assembler = new BatchAssembler(table.memory(), limits);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
+        final CarriedEntries carried = new CarriedEntries(log, table, proposer, streams);
         space = new SpaceManager(
                 new ReplicaSpaceHost(config, environment, peers, events, this::sessions),
                 raft,
@@ -183,6 +185,7 @@ public final class Replica implements ReplicaPort {
                 table,
                 proposer,
                 streams,
+                carried,
                 nowNs);
         effects.use(space);
         streams.failures().checkDiskWith(() -> space.hasRoom(DiskUse.MESSAGES));
@@ -197,7 +200,17 @@ public final class Replica implements ReplicaPort {
                 nowNs);
         users = new UsersComparison(config.memberId(), directory, transport, environment);
         status = new ReplicaStatus(
-                config, log, raft, directory, environment.host(), levels, space, membershipChanges, users, nowNs);
+                config,
+                log,
+                raft,
+                directory,
+                environment.host(),
+                levels,
+                space,
+                carried,
+                membershipChanges,
+                users,
+                nowNs);
 
         freshReads = new FreshReads(config, raft, trace, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
@@ -227,7 +240,7 @@ public final class Replica implements ReplicaPort {
                 membershipChanges);
         final TrackedJobs jobs = new TrackedJobs(raft, table.rows(), proposer, streams, space::isFull);
         sessions = new Sessions(
-                new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams, jobs),
+                new Ports(consensus, new ReplicaLogView(log, raft, carried), admin, proposer, writers, streams, jobs),
                 new SessionSettings(
                         config.maxEntryBytes(),
                         SessionSettings.DEFAULT_MAX_PENDING_REPLIES,

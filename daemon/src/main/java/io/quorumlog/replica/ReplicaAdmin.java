@@ -70,6 +70,11 @@ record ReplicaAdmin(
     }
 
     @Override
+    public @Nullable String copyObstacle(final long index) {
+        return space.copyObstacle(index);
+    }
+
+    @Override
     public boolean erase(final long index) {
         onSpaceReleased();
         proposer.endBatch();

@@ -18,6 +18,7 @@ import io.quorumlog.space.SpaceManager;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.plain.CarriedEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ final class ReplicaStatus {
     private final ReplicaHost host;
     private final Levels levels;
     private final SpaceManager space;
+    private final CarriedEntries carried;
     private final MembershipChanges changes;
     private final UsersComparison users;
     private final long startedNs;
@@ -48,6 +50,7 @@ final class ReplicaStatus {
             final ReplicaHost host,
             final Levels levels,
             final SpaceManager space,
+            final CarriedEntries carried,
             final MembershipChanges changes,
             final UsersComparison users,
             final long nowNs) {
@@ -60,6 +63,7 @@ final class ReplicaStatus {
         this.host = host;
         this.levels = levels;
         this.space = space;
+        this.carried = carried;
         startedNs = nowNs;
     }
 
@@ -90,6 +94,7 @@ final class ReplicaStatus {
                 clusterId(),
                 new NodeStatus.ClusterLevel(log.level(), log.levelIndex(), log.nextLevel(), levels.ownLevel()),
                 log.firstIndex(),
+                Math.min(log.plainTrimPoint(), log.firstIndex()),
                 log.lastIndex(),
                 raft.durableIndex(),
                 raft.commitIndex(),
@@ -115,14 +120,15 @@ final class ReplicaStatus {
      * entry. So a damaged one does no harm here.
      */
     long firstTimestampMs() {
-        final long first = Math.max(1, log.firstIndex());
+        final long first = log.plainTrimPoint();
         if (first != firstIndex) {
             firstIndex = first;
             firstTimestampMs = NodeStatus.UNKNOWN;
             firstEntry.seek(first);
         }
         try {
-            if (firstTimestampMs == NodeStatus.UNKNOWN && log.reader().skip(firstEntry, raft.commitIndex(), view)) {
+            if (firstTimestampMs == NodeStatus.UNKNOWN
+                    && new ReplicaLogView(log, raft, carried).skipEntry(firstEntry, view)) {
                 firstTimestampMs = view.timestampMs();
             }
         } catch (final DamagedLogException e) {

@@ -58,6 +58,7 @@ public enum Keyword {
     ISOLATED,
     JOBS,
     JUSTID,
+    KEEP,
     KEEPLAST,
     KEEPREF,
     KEY,

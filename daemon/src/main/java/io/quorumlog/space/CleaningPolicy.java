@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 /**
  * Decides how much of the log's start a leader cleans. Cleaning must free more bytes than it copies, or a third as many
  * once messages are about to be refused. Entries that were trimmed in order to erase them are cleaned at any cost. Only
- * trimmed entries are cleaned, unless compaction may trim, which it does up to the first plain entry. Cleaning proceeds
- * in steps: each is one pass of the {@link Cleaner}, whose copies fit the free space.
+ * trimmed entries are cleaned, unless compaction may trim. Cleaning proceeds in steps, whose copies fit the free space.
+ * A step carries the plain entries ({@link CarryPolicy}), trims, and then makes one pass of the {@link Cleaner}.
  */
 final class CleaningPolicy {
     private static final int URGENT_PRICE = 3;
@@ -43,6 +43,7 @@ final class CleaningPolicy {
     private final Streams streams;
     private final LogSamples samples;
     private final Cleaner cleaner;
+    private final CarryPolicy carrying;
     private final DamageGuard damage;
     private final Retention retention;
     private final MemberCapacity capacity;
@@ -52,7 +53,6 @@ final class CleaningPolicy {
     private final Runnable updateSamples = this::updateSamples;
     private boolean areSamplesCurrent;
     private long recheckedNs;
-    private long firstPlain;
     private long stepEnd;
     private long fullDiskBytes;
     private boolean isStepOpen;
@@ -61,6 +61,7 @@ final class CleaningPolicy {
     private long activeNs;
     private long erasedBefore;
     private long erasedAtOnceBefore;
+    private long requestTerm;
     private long nextErasureNs;
     private long nextWarningNs;
     private long nextHandOverNs = Long.MIN_VALUE;
@@ -73,6 +74,7 @@ final class CleaningPolicy {
             final Streams streams,
             final LogSamples samples,
             final Cleaner cleaner,
+            final CarryPolicy carrying,
             final DamageGuard damage,
             final Retention retention,
             final MemberCapacity capacity,
@@ -88,6 +90,7 @@ final class CleaningPolicy {
         this.streams = streams;
         this.samples = samples;
         this.cleaner = cleaner;
+        this.carrying = carrying;
         this.damage = damage;
         this.retention = retention;
         this.capacity = capacity;
@@ -98,6 +101,13 @@ final class CleaningPolicy {
 
     /** Continues the current step. */
     void onIteration(final long nowNs) {
+        if (!carrying.dropDeleted()) {
+            return;
+        }
+        if (carrying.isBusy()) {
+            activeNs = nowNs;
+            carry();
+        }
         if (!cleaner.isRunning()) {
             return;
         }
@@ -105,10 +115,46 @@ final class CleaningPolicy {
         try {
             cleaner.onIteration(nowNs);
         } finally {
-            if (capacity.room(DiskUse.COPIES) < 0 && cleaner.writtenBytes() >= fullDiskBytes) {
+            if (capacity.room(DiskUse.COPIES) < 0 && writtenBytes() >= fullDiskBytes) {
                 cleaner.stop();
             }
         }
+    }
+
+    /** A step that runs out of space trims as far as it has carried. */
+    private void carry() {
+        final long room = capacity.room(DiskUse.COPIES);
+        if (carrying.carrySlice(room < 0 ? fullDiskBytes : carrying.writtenBytes() + room + 1)) {
+            return;
+        }
+        final long end = carrying.carriedEnd();
+        if (trimAndMove(end)) {
+            carrying.stop();
+        }
+    }
+
+    /** Returns false if Raft accepts nothing now. */
+    private boolean trimAndMove(final long end) {
+        if (end > log.nextFirstIndex() && !retention.compact(raft, end)) {
+            return false;
+        }
+        stepEnd = end;
+        cleaner.start(end);
+        return true;
+    }
+
+    private long writtenBytes() {
+        return carrying.writtenBytes() + cleaner.writtenBytes();
+    }
+
+    /** Whether a step is copying. */
+    boolean isRunning() {
+        return carrying.isRunning() || cleaner.isRunning();
+    }
+
+    /** Whether {@link #onIteration} can continue at once. */
+    boolean isBusy() {
+        return carrying.isBusy() || cleaner.isBusy();
     }
 
     /** Called when a due message, a dead letter or a small follow-up lacks disk space. */
@@ -116,13 +162,19 @@ final class CleaningPolicy {
         stalledUntilNs = nowNs + RETRY_NS;
     }
 
-    /** Makes the cleaner process the trimmed entries below an index without pauses. */
+    /** Has the log trimmed and cleaned below a committed index, without pauses. That deletes no plain entry. */
     void eraseAtOnce(final long index) {
-        erasedAtOnceBefore = Math.max(erasedAtOnceBefore, index);
+        erasedAtOnceBefore = Math.max(requestedEnd(), index);
+        requestTerm = raft.term();
+    }
+
+    /** A request of an earlier term trims nothing more, because its client may have given up long ago. */
+    private long requestedEnd() {
+        return requestTerm == raft.term() ? erasedAtOnceBefore : Math.min(erasedAtOnceBefore, log.firstIndex());
     }
 
     boolean isErasingAtOnce() {
-        return erasedAtOnceBefore > log.releasedBefore();
+        return requestedEnd() > log.releasedBefore();
     }
 
     /** When a step last ran. */
@@ -147,7 +199,7 @@ final class CleaningPolicy {
     void plan(final long nowNs) {
         isBehind = false;
         isQueueStalled = nowNs < stalledUntilNs;
-        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessagesOrCopies())) {
+        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessagesOrCopies() || isErasingAtOnce())) {
             samplesRead.cancel();
             return;
         }
@@ -158,11 +210,10 @@ final class CleaningPolicy {
         }
         samplesRead.run(updateSamples);
         isBehind = !areSamplesCurrent && capacity.lowMember() != null && raft.role() == RoleKind.LEADER;
-        if (isStepOpen && !cleaner.isRunning() && (log.releasedBefore() >= stepEnd || nowNs - activeNs >= RETRY_NS)) {
+        if (isStepOpen && !isRunning() && (log.releasedBefore() >= stepEnd || nowNs - activeNs >= RETRY_NS)) {
             isStepOpen = false;
-            nextErasureNs = isErasing
-                    ? Math.max(nowNs, nextErasureNs) + cleaner.writtenBytes() * ERASING_NS_PER_BYTE
-                    : nextErasureNs;
+            nextErasureNs =
+                    isErasing ? Math.max(nowNs, nextErasureNs) + writtenBytes() * ERASING_NS_PER_BYTE : nextErasureNs;
         }
         if (!isStepOpen && raft.acceptsControlEntries()) {
             startStep(nowNs);
@@ -176,11 +227,10 @@ final class CleaningPolicy {
         final boolean isLow = capacity.lowMember() != null;
         final boolean compacts = log.compaction() == Compaction.ON || (log.compaction() == Compaction.AUTO && isLow);
         final long held = Math.max(trimmed, backupHold.firstIndex());
-        final long limit = !compacts ? trimmed : mustGiveWay(held, nowNs) ? firstPlain() : Math.min(held, firstPlain());
-        // retain-free-bytes trims one file at a time, and will reach the garbage after the limit, so that garbage
-        // counts too.
-        final long worthwhile =
-                Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit, false));
+        final long limit = !compacts
+                ? trimmed
+                : Math.min(carrying.limit(isUrgent()), mustGiveWay(held, nowNs) ? Long.MAX_VALUE : held);
+        final long worthwhile = worthwhileEnd(limit, isLow);
         final boolean mayErase = nowNs >= nextErasureNs || (isLow && retention.commandedBefore() > erasedBefore);
         if (mayErase && trimmed > Math.max(erasedBefore, log.releasedBefore()) && retention.mustErase()) {
             erasedBefore = trimmed;
@@ -191,7 +241,11 @@ final class CleaningPolicy {
             log.trimming().closeFileOf(stuck);
             goal = stuck < limit ? Math.max(goal, Math.min(limit, log.trimming().endOfClosedFile(stuck))) : goal;
         }
-        goal = Math.min(Math.max(goal, Math.min(erasedAtOnceBefore, trimmed)), damage.heldIndex());
+        erasedAtOnceBefore = requestedEnd();
+        if (erasedAtOnceBefore > log.nextFirstIndex()) {
+            erasedAtOnceBefore = Math.min(erasedAtOnceBefore, carrying.barrier());
+        }
+        goal = Math.min(Math.max(goal, erasedAtOnceBefore), damage.heldIndex());
         if (goal <= log.releasedBefore()) {
             return;
         }
@@ -210,10 +264,10 @@ final class CleaningPolicy {
             handOver(nowNs);
             return;
         }
-        if (end <= log.releasedBefore() || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
+        if (end <= log.releasedBefore() || !(carrying.start(end) || trimAndMove(end))) {
             return;
         }
-        if (end > held && nowNs >= nextWarningNs) {
+        if (end > Math.max(held, erasedAtOnceBefore) && nowNs >= nextWarningNs) {
             nextWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept(
                     "compaction deletes entries that the last backup lacks, because a member's disk is nearly full. A deletion before entry "
@@ -223,7 +277,15 @@ final class CleaningPolicy {
         stepEnd = end;
         isStepOpen = true;
         isErasing = end > Math.max(worthwhile, erasedAtOnceBefore);
-        cleaner.start(end);
+    }
+
+    private long worthwhileEnd(final long limit, final boolean isLow) {
+        final long end = Math.min(limit, bestEnd(limit, true));
+        // retain-free-bytes trims one file at a time, and will reach the garbage after the limit, so that garbage
+        // counts too.
+        return isLow && retention.limits().freeBytes() > 0
+                ? Math.max(end, Math.min(Math.min(limit, firstPlain()), bestEnd(Long.MAX_VALUE, false)))
+                : end;
     }
 
     /** Transfers the leadership if only this member lacks the space to clean. Otherwise writes would stay refused. */
@@ -247,7 +309,7 @@ final class CleaningPolicy {
                 && room < capacity.fileBytes()
                 && (stepEnd > backupHold.firstIndex()
                         || (nowNs - activeNs >= RETRY_NS
-                                && (room < 0 || Math.min(held, bestEnd(held, false)) <= log.releasedBefore())));
+                                && (room < 0 || Math.min(held, bestEnd(held, true)) <= log.releasedBefore())));
     }
 
     /** The first entry that a full follower lacks, if a snapshot would free that follower's disk; otherwise 0. */
@@ -275,22 +337,27 @@ final class CleaningPolicy {
 
     /** Whether cleaning would free this much, almost regardless of how much it had to copy. */
     boolean couldFree(final long bytes) {
-        return samples.bestEnd(Long.MAX_VALUE, Short.MAX_VALUE, bytes, stepBytes(), true) > 0;
+        return samples.bestEnd(Long.MAX_VALUE, Short.MAX_VALUE, bytes, stepBytes(), Short.MAX_VALUE) > 0;
     }
 
     long bestEnd(final long limit, final boolean keepsPlain) {
-        final boolean isUrgent = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
-        final int price = isQueueStalled ? STALLED_QUEUE_PRICE : isUrgent ? URGENT_PRICE : 1;
-        return samples.bestEnd(limit, price, capacity.fileBytes() / 2, stepBytes(), keepsPlain);
+        final int price = isQueueStalled ? STALLED_QUEUE_PRICE : isUrgent() ? URGENT_PRICE : 1;
+        final int plainPrice = keepsPlain ? Math.min(price, URGENT_PRICE) : 0;
+        return samples.bestEnd(limit, price, capacity.fileBytes() / 2, stepBytes(), plainPrice);
     }
 
-    /** The first plain entry that is not trimmed, or else the first index that is not committed. */
+    /** Whether messages are about to be refused. */
+    private boolean isUrgent() {
+        return capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
+    }
+
+    /** See {@link CarryPolicy#firstPlain}. */
     long firstPlain() {
-        final long first = Math.max(1, log.firstIndex());
-        if (log.lastClientIndexAtMost(raft.commitIndex()) < first) {
-            return raft.commitIndex() + 1;
-        }
-        firstPlain = firstPlain < first ? log.nextClientIndex(first) : firstPlain;
-        return firstPlain;
+        return carrying.firstPlain();
+    }
+
+    /** See {@link CarryPolicy#barrier}. */
+    long carryBarrier() {
+        return carrying.barrier();
     }
 }

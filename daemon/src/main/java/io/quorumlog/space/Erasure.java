@@ -2,21 +2,21 @@ package io.quorumlog.space;
 
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.stream.cleaner.DamageGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The members' side of {@code ERASE}. The client drives it, and repeats its commands until the files are gone, so a new
- * leader needs no state. Each member first closes the file that it must delete. The leader then trims beyond those
- * files, and cleans without pauses.
+ * leader needs no state. Each member first closes the file that it must delete. The leader then carries the plain entries,
+ * trims beyond those files, and cleans without pauses. {@code TRIM index KEEP} asks for the leader's part alone.
  */
 final class Erasure {
     private final Raft raft;
     private final ReplicaLog log;
     private final Retention retention;
     private final CleaningPolicy cleaning;
+    private final CarryPolicy carrying;
     private final MemberCapacity capacity;
     private final DamageGuard damage;
 
@@ -25,12 +25,14 @@ final class Erasure {
             final ReplicaLog log,
             final Retention retention,
             final CleaningPolicy cleaning,
+            final CarryPolicy carrying,
             final MemberCapacity capacity,
             final DamageGuard damage) {
         this.raft = raft;
         this.log = log;
         this.retention = retention;
         this.cleaning = cleaning;
+        this.carrying = carrying;
         this.capacity = capacity;
         this.damage = damage;
     }
@@ -38,13 +40,9 @@ final class Erasure {
     /** Why the files below an index can't be deleted, with the remedy; null if they can. It may read the log. */
     @Nullable
     String obstacle(final long index) {
-        if (cleaning.firstPlain() < Math.min(index, raft.commitIndex() + 1)) {
-            return "the files hold plain entries that are not trimmed; stop their producers, and send TRIM "
-                    + (log.lastClientIndexAtMost(raft.commitIndex()) + 1) + " if you no longer need them";
-        }
-        if (damage.heldIndex() < index) {
-            return "a message can't be copied because of " + damage.keptFor()
-                    + "; don't read it, but delete it with XDEL, or its stream with DEL";
+        final String uncopyable = copyObstacle(index);
+        if (uncopyable != null) {
+            return uncopyable;
         }
         final Capacity full = capacity.memberWithoutRoomForAFile();
         return full == null || index <= log.releasedBefore()
@@ -54,13 +52,25 @@ final class Erasure {
                         + " bytes on its disk";
     }
 
+    /** Like {@link #obstacle}, without the lack of space, which cleaning in small steps may overcome. */
+    @Nullable
+    String copyObstacle(final long index) {
+        if (damage.heldIndex() < index) {
+            return "a message can't be copied because of " + damage.keptFor() + "; " + damage.remedy();
+        }
+        final String plain = carrying.obstacle(index);
+        log.keepsPlainBelow(Math.min(index, raft.commitIndex() + 1)); // Loads what start() reads.
+        return plain;
+    }
+
     /**
-     * Trims below a committed index, and has the live messages there copied at once. Returns false if Raft accepts
-     * nothing now.
+     * Trims below a committed index, and has the live data there copied at once. If plain entries must be carried first, the trim follows
+     * later. Returns false if Raft accepts nothing now.
      */
     boolean start(final long index) {
         if (index > log.nextFirstIndex()
-                && retention.trim(raft, index, TrimCause.COMMAND, raft.leaderId()) == Raft.NOT_ACCEPTED) {
+                && carrying.firstPlain() >= index
+                && !retention.compactOnRequest(raft, index)) {
             return false;
         }
         cleaning.eraseAtOnce(index);

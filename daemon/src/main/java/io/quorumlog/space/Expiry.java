@@ -1,6 +1,7 @@
 package io.quorumlog.space;
 
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.plain.CarriedEntries;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,6 +25,7 @@ final class Expiry {
     private static final long NEVER = Long.MIN_VALUE;
 
     private final ReplicaLog log;
+    private final CarriedEntries carried;
     private long clockMs;
     private long monotonicMs;
     private long wallMs;
@@ -32,7 +34,6 @@ final class Expiry {
     private long nextRoundNs;
     private long trustedMs;
 
-    private boolean hasBacklog;
     private long oldestIndex;
     private long oldestMs;
 
@@ -43,8 +44,9 @@ final class Expiry {
     private long low;
     private long high;
 
-    Expiry(final ReplicaLog log, final long nowNs) {
+    Expiry(final ReplicaLog log, final CarriedEntries carried, final long nowNs) {
         this.log = log;
+        this.carried = carried;
         clockMs = log.lastIndex() == 0 ? NEVER : log.lastTimestampMs();
         monotonicMs = TimeUnit.NANOSECONDS.toMillis(nowNs);
         nextRoundNs = nowNs;
@@ -77,11 +79,6 @@ final class Expiry {
                         || Math.abs(newWallMs - TimeUnit.NANOSECONDS.toMillis(nowNs) - offsetMs) <= JUMP_MS);
     }
 
-    /** Whether more entries have expired than one round may delete. */
-    boolean hasBacklog() {
-        return hasBacklog;
-    }
-
     boolean isSearching() {
         return searchedRetainMs != 0;
     }
@@ -91,7 +88,7 @@ final class Expiry {
     }
 
     /**
-     * Starts or continues the search, on a leader.
+     * Starts or continues the search, on a leader. If entries are carried, the table must be ready.
      *
      * @param retainMs 0 keeps everything
      * @return the index below which all entries have expired, once that is known; otherwise 0
@@ -102,6 +99,13 @@ final class Expiry {
         }
         if (retainMs == 0 || (!isSearching() && !beginSearch(retainMs, commitIndex, nowNs))) {
             return 0;
+        }
+        if (oldestIndex < log.firstIndex() && low < log.firstIndex() && carried.exist()) {
+            final long unexpiredRun = carried.firstIndexAt(cutoffMs);
+            if (unexpiredRun < log.firstIndex()) {
+                cancelSearch();
+                return unexpiredRun;
+            }
         }
         low = Math.max(low, log.firstIndex() - 1);
         if (high - low > 1) {
@@ -124,12 +128,13 @@ final class Expiry {
         }
         final long oldest = oldestToExpire(commitIndex);
         if (oldest <= commitIndex && oldest != oldestIndex) {
-            oldestMs = log.reader().timestampMs(oldest);
+            oldestMs = oldest < log.firstIndex()
+                    ? carried.record().timestampMs()
+                    : log.reader().timestampMs(oldest);
             oldestIndex = oldest;
         }
         final long roundMs = roundMs(retainMs);
         nextRoundNs = nowNs + TimeUnit.MILLISECONDS.toNanos(roundMs);
-        hasBacklog = false;
         if (oldest > commitIndex) {
             return false;
         }
@@ -140,7 +145,6 @@ final class Expiry {
             return false;
         }
         cutoffMs = Math.min(clockMs - retainMs, oldestMs + stepMs);
-        hasBacklog = cutoffMs < clockMs - retainMs;
         low = Math.min(commitIndex, Math.max(oldest, log.firstIndexOfFileAt(cutoffMs) - 1));
         high = Math.min(commitIndex + 1, log.endIndexOfFileAt(cutoffMs));
         searchedRetainMs = retainMs;
@@ -153,6 +157,11 @@ final class Expiry {
      */
     private long oldestToExpire(final long commitIndex) {
         final long first = Math.max(1, log.firstIndex());
+        if (carried.exist()
+                && carried.seek(log.plainTrimPoint())
+                && carried.record().index() < first) {
+            return carried.record().index();
+        }
         final long oldest = log.mayHaveMessageFrom(first) ? first : log.nextClientIndex(first);
         return oldest > commitIndex && log.mayHaveClosedStreamEntries(first) ? first : oldest;
     }

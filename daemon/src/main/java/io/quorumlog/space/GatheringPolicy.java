@@ -1,5 +1,6 @@
 package io.quorumlog.space;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -52,7 +53,7 @@ final class GatheringPolicy {
 
     private Obstacle obstacle() {
         // With retain-free-bytes, each pack would cause the plain entries before it to be deleted sooner.
-        if (host.mostGenerous().freeBytes() > 0 && hasPlainEntries()) {
+        if (host.mostGenerous().freeBytes() > 0 && log.keepsPlainBelow(log.lastIndex() + 1)) {
             return Obstacle.PLAIN_ENTRIES;
         }
         if (capacity.unknownVoter() != 0) {
@@ -61,14 +62,14 @@ final class GatheringPolicy {
         if (capacity.memberWithoutSpare() != null) {
             return Obstacle.LOW_DISK;
         }
-        final boolean freesOriginals = log.compaction() == Compaction.ON && !hasPlainEntries();
+        final boolean freesOriginals = log.compaction() == Compaction.ON && !isCompactionHeld();
         return isSparing && !freesOriginals && log.bytes() >= capacity.smallestDisk().diskBytes / LOG_SHARE
                 ? Obstacle.LARGE_LOG
                 : Obstacle.NONE;
     }
 
-    private boolean hasPlainEntries() {
-        return log.lastClientIndex() >= Math.max(1, log.nextFirstIndex());
+    private boolean isCompactionHeld() {
+        return log.level() < Level.PLAIN_RUNS && log.lastClientIndex() >= Math.max(1, log.nextFirstIndex());
     }
 
     NodeStatus.Gathering status(final Gatherer gatherer) {
@@ -94,7 +95,7 @@ final class GatheringPolicy {
             case LARGE_LOG ->
                 "the log takes a tenth of the disk of member " + capacity.smallestDisk().member
                         + "; to continue, set gathering=on, or free the originals with "
-                        + (hasPlainEntries()
+                        + (isCompactionHeld()
                                 ? "TRIM " + (log.lastClientIndex() + 1) + ", which deletes the plain entries, and "
                                 : "")
                         + "COMPACTION on, which shortens the history of READ ... ALL";

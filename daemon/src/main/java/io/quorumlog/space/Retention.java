@@ -1,15 +1,15 @@
 package io.quorumlog.space;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TrimEntry;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.Retained;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.stream.plain.CarriedEntries;
 import io.quorumlog.stream.queue.PolicySweeper;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -38,15 +38,17 @@ final class Retention {
     private final DiskWait disk;
 
     private final MemberCapacity capacity;
+    private final CarriedEntries carried;
     private final SizeRetention sizes;
     private final TrimHistory history;
     private final Expiry expiry;
     private final LongSupplier heldForBackup;
-    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[TrimEntry.MAX_LENGTH]);
     private final long startedNs;
 
     private Retained limits = Retained.ALL;
     private boolean isWaiting;
+    private boolean isHeldByRuns;
     private long commandedBefore;
     private long nextCheckNs;
     private long cleanedFirstIndex;
@@ -58,6 +60,7 @@ final class Retention {
             final ReplicaLog log,
             final TrimHistory history,
             final MemberCapacity capacity,
+            final CarriedEntries carried,
             final LongSupplier copiedBytes,
             final LongSupplier heldForBackup,
             final long nowNs) {
@@ -67,9 +70,10 @@ final class Retention {
 
         this.history = history;
         this.capacity = capacity;
+        this.carried = carried;
         this.heldForBackup = heldForBackup;
         sizes = new SizeRetention(host, log, this, capacity, copiedBytes, nowNs);
-        expiry = new Expiry(log, nowNs);
+        expiry = new Expiry(log, carried, nowNs);
         startedNs = nowNs;
         nextCheckNs = nowNs + EVERY_NS;
         updateLimits(nowNs);
@@ -92,11 +96,6 @@ final class Retention {
     /** Whether {@code retain-ms} ignores the wall clock, because that has jumped. */
     boolean isHeldByClock(final long nowNs) {
         return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
-    }
-
-    /** Whether {@code retain-ms} has more to trim. */
-    boolean hasExpiredEntries() {
-        return expiry.hasBacklog();
     }
 
     /** The trim index of the last TRIM or ERASE command that this member has accepted. */
@@ -122,11 +121,34 @@ final class Retention {
     }
 
     /**
-     * Trims below an index for compaction. No untrimmed plain entry may precede that index. Returns false if Raft
-     * accepts nothing now.
+     * Trims below an index without deleting plain entries, which must all be carried. Returns false if Raft accepts nothing now. It may
+     * read the log.
      */
     boolean compact(final Raft raft, final long firstIndex) {
-        return propose(raft, firstIndex) != Raft.NOT_ACCEPTED;
+        // While there is nothing to keep, the plain trim point follows, and the entry needs no feature level.
+        return propose(raft, firstIndex, log.keepsPlainBelow(firstIndex)) != Raft.NOT_ACCEPTED;
+    }
+
+    /** Like {@link #compact}, for a command. */
+    boolean compactOnRequest(final Raft raft, final long firstIndex) {
+        final boolean isAccepted = compact(raft, firstIndex);
+        commandedBefore = isAccepted ? firstIndex : commandedBefore;
+        return isAccepted;
+    }
+
+    /** Whether a setting trims by size. Such a trim deletes all carried entries at once, so few may be carried. */
+    boolean limitsCarrying() {
+        return host.mostGenerous().bytes() > 0 || host.mostGenerous().freeBytes() > 0;
+    }
+
+    /** See {@link #limitsCarrying}. */
+    long maxCarriedBytes() {
+        return capacity.fileBytes();
+    }
+
+    /** Whether the settings that trim by size wait for a TRIM command, because too much was carried before they were set. */
+    boolean isHeldByRuns() {
+        return isHeldByRuns;
     }
 
     /** Whether this wall-clock time is trusted enough to expire streams. */
@@ -153,6 +175,7 @@ final class Retention {
 
         if (raft.role() != RoleKind.LEADER) {
             expiry.cancelSearch();
+            isHeldByRuns = false;
         }
         updateLimits(nowNs);
 
@@ -189,12 +212,22 @@ final class Retention {
     }
 
     private void applyLimits(final Raft raft, final long nowNs) {
-        sizes.applyLimit(raft);
+        final boolean hasRuns = limits.isLimited() && carried.exist();
+        if (hasRuns && !carried.isReady()) {
+            return;
+        }
+        // Twice the limit, because another leader may have had larger files.
+        isHeldByRuns = hasRuns && limitsCarrying() && carried.liveBytes() > 2 * maxCarriedBytes();
+        if (!isHeldByRuns) {
+            sizes.applyLimit(raft);
+        }
         final long unexpired = expiry.poll(limits.ms(), raft.commitIndex(), nowNs);
-        if (isNew(raft, unexpired)) {
+        if (hasRuns ? unexpired > log.nextPlainTrimPoint() : isNew(raft, unexpired)) {
             trim(raft, unexpired, TrimCause.RETAIN_MS, host.memberThatSets(Retained::ms));
         }
-        sizes.serveRequests(raft, nowNs);
+        if (!isHeldByRuns) {
+            sizes.serveRequests(raft, nowNs);
+        }
     }
 
     /** Whether a trim to this index would delete anything. */
@@ -232,29 +265,28 @@ final class Retention {
         if (next > first
                 && next <= raft.commitIndex() + 1
                 && (log.trimming().trimIndex() > first || log.trimming().needsNewFile(next))) {
-            propose(raft, next);
+            compact(raft, next);
         }
     }
 
     /**
-     * Appends the entry that trims all committed entries below an index.
+     * Appends the entry that trims all committed entries below an index, and deletes the plain ones.
      *
      * @param member the member whose setting or disk is the cause
      * @return its index, or {@link Raft#NOT_ACCEPTED}
      */
     long trim(final Raft raft, final long firstIndex, final TrimCause cause, final int member) {
         final long first = Math.min(firstIndex, raft.commitIndex() + 1);
-        final long index = propose(raft, first);
+        final long index = propose(raft, first, false);
         if (index != Raft.NOT_ACCEPTED) {
             history.onProposed(first, cause, member);
-            commandedBefore = cause == TrimCause.COMMAND ? first : commandedBefore;
+            commandedBefore = cause == TrimCause.COMMAND ? Math.max(first, commandedBefore) : commandedBefore;
         }
         return index;
     }
 
-    private long propose(final Raft raft, final long firstIndex) {
-        payload.putLong(0, firstIndex, LITTLE_ENDIAN);
-        return raft.proposeControl(RecordKind.TRIM, payload, 0, Long.BYTES);
+    private long propose(final Raft raft, final long firstIndex, final boolean keepsPlain) {
+        return raft.proposeControl(RecordKind.TRIM, payload, 0, TrimEntry.encode(payload, firstIndex, keepsPlain));
     }
 
     PolicySweeper.AgeLimit ageLimit() {

@@ -39,7 +39,7 @@ final class TrimHistory {
     TrimHistory(final ReplicaLog log, final Consumer<String> reports) {
         this.log = log;
         this.reports = reports;
-        firstIndex = Math.max(1, log.firstIndex());
+        firstIndex = log.plainTrimPoint();
         for (int i = 0; i < trims.length; i++) {
             trims[i] = new Trims();
         }
@@ -56,7 +56,7 @@ final class TrimHistory {
     }
 
     void onIteration(final int leaderId, final long nowNs) {
-        final long first = log.firstIndex();
+        final long first = log.plainTrimPoint();
         if (first > firstIndex) {
             if (log.lastClientIndexAtMost(first - 1) >= firstIndex) {
                 add(first, leaderId);

@@ -27,6 +27,7 @@ public record NodeStatus(
         String clusterId,
         ClusterLevel level,
         long firstIndex,
+        long firstPlainIndex,
         long lastIndex,
         long durableIndex,
         long commitIndex,

@@ -13,6 +13,7 @@ import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.NativeMemory;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.RowMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,6 +48,7 @@ public final class StreamWriter {
     private final JobSettingRows jobs;
     private final int maxMessageBytes;
     private final NativeMemory memory;
+    private final RowMap rows;
     private final ExpandableArrayBuffer smallMessage = new ExpandableArrayBuffer();
     private @Nullable UnsafeBuffer largeMessage;
     private MutableDirectBuffer message = smallMessage;
@@ -66,9 +68,10 @@ public final class StreamWriter {
             final ScheduleRows schedules,
             final SavedSchedules saved,
             final JobSettingRows jobs,
-            final NativeMemory memory,
+            final ReplicatedTable table,
             final int maxEntryBytes) {
-        this.memory = memory;
+        memory = table.memory();
+        rows = table.rows();
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
@@ -309,9 +312,11 @@ public final class StreamWriter {
         }
     }
 
-    /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
+    /** Deletes all named streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
+        final SavedRuns runs = new SavedRuns(rows, index);
         if (!reserveDeletion(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1)
+                + runs.effectBytes()
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
                 + jobs.deleteBytes()
@@ -328,6 +333,7 @@ public final class StreamWriter {
         type.putByte(0, StreamIndex.TYPE);
         proposer.clear(type, 1);
         groups.deleteAllGroups();
+        runs.restore(proposer);
         return true;
     }
 

@@ -145,6 +145,14 @@ public final class Proposer {
         return log.mayUseReserve() && reserveDeletion(effectBytes);
     }
 
+    /** Starts the table for a batch that frees disk space, if it has never been used. Raft must accept control entries. */
+    public void beginTableIfMissing() {
+        if (log.checkpointStart() == 0) {
+            endBatch();
+            beginTable();
+        }
+    }
+
     /** Appends the checkpoint of an empty table. */
     void beginTable() {
         endCheckpoint(log.lastIndex() + 1, log.lastIndex() + 1);

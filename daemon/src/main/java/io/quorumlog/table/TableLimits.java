@@ -1,6 +1,7 @@
 package io.quorumlog.table;
 
 import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.record.PlainRun;
 
 /**
  * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes} and how to gather, only tests use other
@@ -17,6 +18,8 @@ import io.quorumlog.codec.peer.PeerLimits;
  * @param largeBatchBytes of a transaction; 0 if the node lacks the memory for large transactions and replies
  * @param gatherAfterMs the age at which scattered messages are gathered; 0 for never
  * @param gathersSparingly whether gathering leaves queues alone, and stops early if its originals would stay
+ * @param runBytes the records in one {@link PlainRun}; part of the format, so all members must have the same value
+ * @param carryAfterMs the age at which compaction carries plain entries while the disks have room
  */
 public record TableLimits(
         int checkpointSliceBytes,
@@ -29,12 +32,17 @@ public record TableLimits(
         int streamSeeks,
         int largeBatchBytes,
         long gatherAfterMs,
-        boolean gathersSparingly) {
+        boolean gathersSparingly,
+        int runBytes,
+        long carryAfterMs) {
     /** Enough for 100,000 streams with names of 32 bytes and a million messages each. */
     private static final long DEFAULT_TABLE_BYTES = 64 << 20;
 
     /** A queue's messages are gone by then. */
     private static final long GATHER_AFTER_MS = 30_000;
+
+    /** A writer has repeated its appends by then. */
+    private static final long CARRY_AFTER_MS = 600_000;
 
     public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
 
@@ -56,7 +64,9 @@ public record TableLimits(
                 128,
                 0,
                 GATHER_AFTER_MS,
-                false);
+                false,
+                PlainRun.MAX_RECORD_BYTES,
+                CARRY_AFTER_MS);
     }
 
     public TableLimits withTableBytes(final long newTableBytes) {
@@ -75,7 +85,9 @@ public record TableLimits(
                 newStreamSeeks,
                 largeBatchBytes,
                 gatherAfterMs,
-                gathersSparingly);
+                gathersSparingly,
+                runBytes,
+                carryAfterMs);
     }
 
     public TableLimits withLargeRequests(final boolean allowed) {
@@ -98,7 +110,9 @@ public record TableLimits(
                 streamSeeks,
                 bytes,
                 gatherAfterMs,
-                gathersSparingly);
+                gathersSparingly,
+                runBytes,
+                carryAfterMs);
     }
 
     public TableLimits withGatherAfterMs(final long ms) {
@@ -117,6 +131,25 @@ public record TableLimits(
                 streamSeeks,
                 largeBatchBytes,
                 ms,
-                isSparing);
+                isSparing,
+                runBytes,
+                carryAfterMs);
+    }
+
+    public TableLimits withCarrying(final int newRunBytes, final long afterMs) {
+        return new TableLimits(
+                checkpointSliceBytes,
+                loadSliceBytes,
+                searchReads,
+                unnamedWriters,
+                namedWriters,
+                tableBytes,
+                fanOut,
+                streamSeeks,
+                largeBatchBytes,
+                gatherAfterMs,
+                gathersSparingly,
+                newRunBytes,
+                afterMs);
     }
 }

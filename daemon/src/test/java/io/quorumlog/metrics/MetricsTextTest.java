@@ -234,6 +234,7 @@ class MetricsTextTest {
                 "",
                 new NodeStatus.ClusterLevel(2, 1, 2, 2),
                 51,
+                51,
                 110,
                 109,
                 108,

@@ -250,6 +250,36 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public long nextFirstIndex() {
+        return Math.max(firstIndex, trimmedBefore);
+    }
+
+    @Override
+    public long plainTrimPoint() {
+        return firstIndex();
+    }
+
+    @Override
+    public long endOfGapAt(final long index) {
+        return lastClientIndexAtMost(firstIndex() - 1) >= index ? firstIndex() : 0;
+    }
+
+    @Override
+    public DirectBuffer carriedBytes(final long index, final int offset) {
+        throw new UnsupportedOperationException("carried entries are tested with real replicas");
+    }
+
+    @Override
+    public String copyObstacle(final long index) {
+        return null;
+    }
+
+    @Override
+    public long firstPlainIndexAt(final long timestampMs) {
+        return firstIndexAt(timestampMs);
+    }
+
+    @Override
     public boolean recordBackup(final long index, final boolean isDone) {
         return false; // BACKUP is tested with real replicas.
     }
@@ -468,6 +498,7 @@ public class FakeLog implements Consensus, LogView, Admin {
                 300,
                 clusterId,
                 new NodeStatus.ClusterLevel(level, 3, nextLevel, speaks[0]),
+                firstIndex(),
                 firstIndex(),
                 last,
                 last,

@@ -36,6 +36,7 @@ class StatusReportTest {
     private static final String LOG = """
             # Log
             first_index:1
+            first_plain_index:1
             last_index:2
             durable_index:2
             commit_index:1

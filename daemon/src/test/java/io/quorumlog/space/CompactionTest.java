@@ -61,7 +61,7 @@ class CompactionTest {
         assertComesToRest();
 
         assertEquals(compacts, member.log.bytes() < 3 * FILE_BYTES);
-        assertEquals(compacts, !member.ask("READ 0 ALL").contains("first"));
+        assertEquals(compacts, member.ask("READ 0 ALL").startsWith("-TRIMMED"));
         assertEquals("*1 " + StreamModel.message("1-0", "first"), member.ask("XRANGE quiet - +"));
     }
 
@@ -91,18 +91,6 @@ class CompactionTest {
         }
         assertComesToRest();
         assertTrue(member.log.bytes() < 3 * FILE_BYTES);
-    }
-
-    @Test
-    void compactionStopsAtTheFirstPlainEntry() {
-        add(300, i -> "a MAXLEN 1" + LARGE);
-        final long plain = member.number("APPEND plain");
-        add(300, i -> "a MAXLEN 1" + LARGE);
-        member.ask("APPEND later", "COMPACTION on");
-        assertComesToRest();
-
-        assertTrue(member.log.baseIndex() > plain / 2);
-        assertTrue(member.ask("READ " + plain).contains("plain"));
     }
 
     @ParameterizedTest

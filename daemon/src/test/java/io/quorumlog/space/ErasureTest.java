@@ -108,19 +108,16 @@ class ErasureTest {
     }
 
     @Test
-    void plainEntryIsNeverDeleted() {
-        add(10);
-        final long last = number(leader, "ERASE CHECK");
+    void plainEntriesStayAndTrimmedOnesAreErased() {
+        number(leader, "APPEND hunter2");
         final long plain = number(leader, "APPEND plain");
-        final String error =
-                "-ERR the files hold plain entries that are not trimmed; stop their producers, and send TRIM "
-                        + (plain + 1) + " if you no longer need them";
+        number(leader, "TRIM " + plain);
+        erase(() -> {});
 
-        assertEquals(error, leader.ask("ERASE CHECK"));
-        assertEquals(error, leader.ask("ERASE TRIM " + (plain + 1)));
-        number(leader, "ERASE TRIM " + last);
-        cluster.run(10_000);
-        assertTrue(leader.ask("READ " + plain).contains("plain"));
+        for (final Member member : cluster.members) {
+            assertFalse(holds(member, "hunter2"));
+            assertTrue(member.ask("READ " + plain + " STALE").contains("plain"));
+        }
     }
 
     @Test

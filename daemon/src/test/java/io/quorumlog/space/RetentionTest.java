@@ -24,6 +24,11 @@ import io.quorumlog.replica.NoEnvironment;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.replica.ScriptedSettings;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.ImpliedRows;
+import io.quorumlog.stream.plain.CarriedEntries;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import io.quorumlog.warmup.FakeAddresses;
 import java.util.ArrayList;
@@ -100,8 +105,7 @@ class RetentionTest {
         peers = new ScriptedSettings(config, config(0, 0, 1), log, nobody, identity);
         directory = peers.directory;
         capacity = new MemberCapacity(peers.host, log, TableLimits.DEFAULT);
-        retention = new Retention(
-                peers.host, log, new TrimHistory(log, notices::add), capacity, () -> 0, () -> BackupHold.NONE, nowNs);
+
         raft = new Raft(
                 new RaftConfig(1, Membership.of(1), HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
@@ -111,6 +115,19 @@ class RetentionTest {
                 Raft.NONE,
                 true,
                 0,
+                nowNs);
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT, new ImpliedRows());
+        final Proposer proposer = new Proposer(raft, log, table);
+        final CarriedEntries carried =
+                new CarriedEntries(log, table, proposer, new Streams(log, table, proposer, 1024));
+        retention = new Retention(
+                peers.host,
+                log,
+                new TrimHistory(log, notices::add),
+                capacity,
+                carried,
+                () -> 0,
+                () -> BackupHold.NONE,
                 nowNs);
 
         while (raft.role() != RoleKind.LEADER) {

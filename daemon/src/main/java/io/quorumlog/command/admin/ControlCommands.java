@@ -1,11 +1,11 @@
 package io.quorumlog.command.admin;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.Completion;
 import io.quorumlog.connection.ConnectionHandler;
-import io.quorumlog.connection.LogView;
 import io.quorumlog.connection.PendingReplies;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Result;
@@ -14,7 +14,7 @@ import io.quorumlog.state.Compaction;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.status.NodeStatus;
 
-/** TRIM, LEVEL and COMPACTION. Each appends a control entry, so that it takes effect on all members. */
+/** LEVEL and COMPACTION. Each appends a control entry, so that it takes effect on all members. */
 public final class ControlCommands implements ConnectionHandler {
     @Override
     public Route route(final Request request) {
@@ -23,11 +23,9 @@ public final class ControlCommands implements ConnectionHandler {
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
-        return switch (request.command()) {
-            case TRIM -> trim(request, context, result);
-            case LEVEL -> level(request, context, result);
-            default -> compaction(request, context, result);
-        };
+        return request.command() == Command.LEVEL
+                ? level(request, context, result)
+                : compaction(request, context, result);
     }
 
     private static Result compaction(final Request request, final CommandContext context, final Result result) {
@@ -44,20 +42,6 @@ public final class ControlCommands implements ConnectionHandler {
         }
         return result.error("ERR the mode must be auto, on or off, not '" + request.echo(1) + "'")
                 .atOnce();
-    }
-
-    private static Result trim(final Request request, final CommandContext context, final Result result) {
-        final LogView log = context.log();
-        final long index = request.argumentAsLong(1);
-        final long max = log.commitIndex() + 1;
-        if (index < 1 || index > max) {
-            return result.error(Errors.notInRange("index", request, 1, 1, max)).atOnce();
-        }
-        return index <= log.firstIndex()
-                ? result.integer(log.firstIndex()).atOnce()
-                : result.of(Reply.FIRST_INDEX, 0, 0)
-                        .audited("TRIM " + index)
-                        .changed(context.admin().trim(index) > 0);
     }
 
     private static Result level(final Request request, final CommandContext context, final Result result) {
@@ -85,11 +69,18 @@ public final class ControlCommands implements ConnectionHandler {
 
     enum Reply implements Completion {
         FIRST_INDEX,
+        FIRST_PLAIN_INDEX,
         ENTRY_INDEX;
 
         @Override
         public void succeed(final PendingReplies slot, final CommandContext context) {
-            context.replies().integer(this == FIRST_INDEX ? context.log().firstIndex() : slot.number());
+            context.replies()
+                    .integer(
+                            switch (this) {
+                                case FIRST_INDEX -> context.log().firstIndex();
+                                case FIRST_PLAIN_INDEX -> context.log().plainTrimPoint();
+                                case ENTRY_INDEX -> slot.number();
+                            });
         }
 
         @Override

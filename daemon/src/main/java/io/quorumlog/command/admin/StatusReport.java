@@ -157,6 +157,7 @@ final class StatusReport {
     private void log() {
         line().append("# Log");
         key("first_index").append(status.firstIndex());
+        key("first_plain_index").append(status.firstPlainIndex());
         key("last_index").append(status.lastIndex());
         key("durable_index").append(status.durableIndex());
         key("commit_index").append(status.commitIndex());

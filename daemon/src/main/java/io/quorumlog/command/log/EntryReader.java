@@ -11,6 +11,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.request.Replies;
 import io.quorumlog.request.ReplyOutput;
+import org.agrona.DirectBuffer;
 
 /**
  * The position of one client in the log, for READ and TAIL. It counts what a READ may return, and writes entries while the
@@ -47,6 +48,7 @@ final class EntryReader {
     private final EntryCursor cursor = new EntryCursor(1);
     private long openIndex = NO_ENTRY; // index of the entry that is written in part
     private int openDone; // bytes of its payload or fields that are written
+    private int openLength; // of its payload, if it is a plain entry
     private boolean includesMessages;
     private boolean isPassing;
     private long passedBeforeStep;
@@ -183,8 +185,9 @@ final class EntryReader {
             beginMessage();
             return true;
         }
-        final int payloadLength = view.payloadLength();
-        final boolean whole = MAX_FRAME_LENGTH + payloadLength + CR_LF_LENGTH <= room;
+        final int payloadLength = payloadLength();
+        final boolean whole =
+                MAX_FRAME_LENGTH + payloadLength + CR_LF_LENGTH <= room && payloadLength == view.payloadLength();
         final var buffer = output.claim(MAX_FRAME_LENGTH + (whole ? payloadLength + CR_LF_LENGTH : 0));
         final int start = output.claimedOffset();
         int offset = start + ReplyWriter.arrayHeader(buffer, start, ENTRY_VALUES);
@@ -202,7 +205,12 @@ final class EntryReader {
         output.commit(offset - start);
         openIndex = view.index();
         openDone = 0;
-        writePieces(false);
+        openLength = payloadLength;
+        // The pieces of a carried entry may wait for the disk, and the caller must first learn that the entry has
+        // begun.
+        if (openIndex > log.baseIndex()) {
+            writePieces(false);
+        }
         return true;
     }
 
@@ -217,11 +225,34 @@ final class EntryReader {
         writePieces(false);
     }
 
-    /** Continues a partly written entry, as far as there is room. */
-    void finishEntry() {
-        if (output.room() == 0) {
-            return;
+    /** Continues a partly written entry, as far as there is room. Returns whether none is left. */
+    boolean finishEntry() {
+        if (isWithinEntry() && output.room() > 0) {
+            if (openIndex > log.baseIndex()) {
+                continueStored();
+            } else {
+                continueCarried();
+            }
         }
+        return !isWithinEntry();
+    }
+
+    /** Each piece has a checksum of its own. The entry may have begun before its file was deleted. */
+    private void continueCarried() {
+        cursor.seek(openIndex + 1);
+        for (int room = output.room(); openDone < openLength && room > 0; room = output.room()) {
+            final DirectBuffer bytes = log.carriedBytes(openIndex, LogRecord.HEADER_LENGTH + openDone);
+            final int piece = Math.min(bytes.capacity(), room);
+            replies.bytes(bytes, 0, piece);
+            openDone += piece;
+        }
+        if (openDone == openLength) {
+            replies.crLf();
+            openIndex = NO_ENTRY;
+        }
+    }
+
+    private void continueStored() {
         cursor.seek(openIndex);
         final boolean found = includesMessages ? nextOfAll(false) : log.rereadEntry(cursor, view);
         Invariant.check(

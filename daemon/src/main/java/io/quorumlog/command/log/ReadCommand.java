@@ -63,6 +63,7 @@ public final class ReadCommand implements ActiveCommand {
     private long fromMs = NO_TIME; // starts at the first entry with this timestamp, and there is none yet
 
     private boolean awaitsRoom; // entries were held up by the output
+    private boolean awaitsRuns; // the next entry is carried, and this node can't read it yet
     private long most; // READ: entries wanted at most
     private long left; // READ: entries announced and not yet begun
     private long tailEnd; // TAIL: the last index to send
@@ -148,7 +149,10 @@ public final class ReadCommand implements ActiveCommand {
         if (disk.isWaiting()) {
             return Wait.DISK;
         }
-        return awaitsConfirmation || leaderlessNs != NEVER ? Wait.LEADER : Wait.CLIENT;
+        if (awaitsConfirmation || leaderlessNs != NEVER) {
+            return Wait.LEADER;
+        }
+        return awaitsRuns ? Admission.awaitTable(context).waitsFor() : Wait.CLIENT;
     }
 
     @Override
@@ -158,7 +162,8 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public boolean isBlocked() {
-        return state == State.BLOCKED && !((disk.isWaiting() || awaitsConfirmation) && consensus.nowNs() >= untilNs);
+        return state == State.BLOCKED
+                && !((disk.isWaiting() || awaitsConfirmation || awaitsRuns) && consensus.nowNs() >= untilNs);
     }
 
     @Override
@@ -175,6 +180,7 @@ public final class ReadCommand implements ActiveCommand {
     public boolean hasNewEntries() {
         return (state == State.BLOCKED || (state == State.TAIL && !awaitsRoom))
                 && reader.nextIndex() <= log.commitIndex()
+                && !awaitsRuns
                 && !disk.isWaiting();
     }
 
@@ -183,7 +189,7 @@ public final class ReadCommand implements ActiveCommand {
         return state == State.REPLY || reader.isWithinEntry();
     }
 
-    /** A snapshot has replaced the log, and with it the entries that the reply announced. */
+    /** The entries that the reply announced are gone: a snapshot has replaced the log, or a trim has deleted their runs. */
     @Override
     public boolean isBroken() {
         return state == State.BROKEN;
@@ -192,7 +198,8 @@ public final class ReadCommand implements ActiveCommand {
     @Override
     public long pinnedIndex() {
         final long index = promisedIndex();
-        return index > log.baseIndex() ? index : Long.MAX_VALUE;
+        final boolean needsFile = reader.includesMessages() || index < log.plainTrimPoint();
+        return needsFile && index > log.baseIndex() ? index : Long.MAX_VALUE;
     }
 
     private long promisedIndex() {
@@ -207,6 +214,9 @@ public final class ReadCommand implements ActiveCommand {
         if (disk.isDue() || (reader.isPassing() && !awaitsRoom)) {
             return consensus.nowNs() + 1;
         }
+        if (awaitsRuns) {
+            return consensus.nowNs() + Outcome.POLL_NS;
+        }
         return awaitsConfirmation
                 ? context.request().deadlineNs(Outcome.AFTER_FRESH_READ)
                 : Math.min(untilNs, leaderDeadlineNs());
@@ -216,14 +226,19 @@ public final class ReadCommand implements ActiveCommand {
         return leaderlessNs == NEVER ? NEVER : context.request().failoverDeadlineNs(leaderlessNs);
     }
 
-    /** Ends a wait for new entries as that of XREAD ends, once this node has had no leader for too long. */
+    /** Ends a wait for new entries as that of XREAD ends, once this node has had no leader for too long, or can't catch up with it. */
     private void endWithoutLeader() {
         final boolean isWaiting = state == State.BLOCKED
                 ? !awaitsConfirmation
                 : state == State.TAIL && !reader.isWithinEntry() && reader.nextIndex() > log.commitIndex();
-        final boolean lacksLeader = isWaiting && !isStale && consensus.reachableLeaderId() == 0;
+        final boolean lacksLeader =
+                awaitsRuns ? !consensus.isLeader() : isWaiting && !isStale && consensus.reachableLeaderId() == 0;
         leaderlessNs = lacksLeader ? Math.min(leaderlessNs, consensus.nowNs()) : NEVER;
         if (consensus.nowNs() < leaderDeadlineNs()) {
+            return;
+        }
+        if (isMidReply()) {
+            state = State.BROKEN;
             return;
         }
         context.request().onWaitExpired();
@@ -252,7 +267,9 @@ public final class ReadCommand implements ActiveCommand {
         awaitsConfirmation = false;
         leaderlessNs = NEVER;
         untilNs = Long.MAX_VALUE;
-        isFromFirst = start == ReadOptions.Start.TIME || (start == ReadOptions.Start.INDEX && options.from() == 0);
+        // A replay of all events must not silently lack the first ones.
+        isFromFirst = !options.isAll()
+                && (start == ReadOptions.Start.TIME || (start == ReadOptions.Start.INDEX && options.from() == 0));
         fromMs = start == ReadOptions.Start.TIME ? options.from() : NO_TIME;
         final long end = isStale ? log.commitIndex() : Math.min(log.commitIndex(), readIndex);
         reader.seek(start == ReadOptions.Start.END ? end + 1 : Math.max(1, options.from()));
@@ -261,24 +278,33 @@ public final class ReadCommand implements ActiveCommand {
 
     /** Passes over committed entries that are too old. Timestamps never decrease, so this ends at the first that is not. */
     private void seekTime() {
-        if (fromMs != NO_TIME) {
-            reader.seek(log.firstIndexAt(fromMs));
-            fromMs = reader.nextIndex() > log.commitIndex() ? fromMs : NO_TIME;
+        if (fromMs == NO_TIME) {
+            return;
+        }
+        final long index = reader.includesMessages() ? log.firstIndexAt(fromMs) : log.firstPlainIndexAt(fromMs);
+        awaitsRuns = index == LogView.UNKNOWN;
+        if (!awaitsRuns) {
+            reader.seek(index);
+            fromMs = index > log.commitIndex() ? fromMs : NO_TIME;
         }
     }
 
     /**
-     * Ends the command with an error if the next client entry is trimmed. Trimmed control entries are skipped.
+     * Ends the command with an error if the next client entry is deleted, and waits if that is not known yet.
      *
-     * @return whether it ended
+     * @return whether it has ended or waits
      */
-    private boolean endTrimmed() {
-        final long first = log.firstIndex();
-        if (reader.nextIndex() >= first) {
+    private boolean stopsAtGap() {
+        if (reader.nextIndex() >= log.firstIndex()) {
             return false;
         }
         // Nothing records whether the trimmed entries included messages.
-        if (isFromFirst || (!reader.includesMessages() && log.lastClientIndexAtMost(first - 1) < reader.nextIndex())) {
+        final long first = reader.includesMessages() ? log.firstIndex() : log.endOfGapAt(reader.nextIndex());
+        awaitsRuns = first == LogView.UNKNOWN;
+        if (awaitsRuns || first == 0) {
+            return awaitsRuns;
+        }
+        if (isFromFirst) {
             reader.seek(first);
             return false;
         }
@@ -291,7 +317,7 @@ public final class ReadCommand implements ActiveCommand {
     /** Answers a READ, unless it must wait. Its page may fill while it waits, and then needs no confirmation any more. */
     private void answer() {
         awaitsConfirmation = false;
-        if (endTrimmed() || (reader.countToEnd(most) && !confirm())) {
+        if (stopsAtGap() || (reader.countToEnd(most) && !confirm())) {
             return;
         }
         if (!beginReply()) {
@@ -341,10 +367,7 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     private void writeReply() {
-        if (reader.isWithinEntry()) {
-            reader.finishEntry();
-        }
-        while (left > 0 && !reader.isWithinEntry() && reader.writeEntry()) {
+        while (reader.finishEntry() && left > 0 && reader.writeEntry()) {
             left--;
         }
         if (left == 0 && !reader.isWithinEntry()) {
@@ -360,7 +383,7 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     private void beginTail() {
-        if (endTrimmed()) {
+        if (stopsAtGap()) {
             return;
         }
         replies.ok();
@@ -370,14 +393,11 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     private void writeTail() {
-        if (reader.isWithinEntry()) {
-            reader.finishEntry();
-        }
-        if (reader.isWithinEntry() || (reader.nextIndex() <= tailEnd && endTrimmed())) {
+        if (!reader.finishEntry() || (reader.nextIndex() <= tailEnd && stopsAtGap())) {
             return;
         }
         reader.beginStep();
-        while (!reader.isWithinEntry() && reader.nextIndex() <= tailEnd && !reader.pauses() && reader.writeEntry()) {
+        while (reader.finishEntry() && reader.nextIndex() <= tailEnd && !reader.pauses() && reader.writeEntry()) {
             isFromFirst = false;
         }
         if (!reader.isWithinEntry() && reader.nextIndex() > tailEnd) {
@@ -410,7 +430,15 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     private void step() {
+        awaitsRuns = false;
         seekTime();
+        if (!awaitsRuns) {
+            proceed();
+        }
+        endWithoutLeader();
+    }
+
+    private void proceed() {
         if (state == State.TAIL_START) {
             beginTail();
         } else if (state == State.BLOCKED) {
@@ -418,22 +446,32 @@ public final class ReadCommand implements ActiveCommand {
         } else if (state != State.OVER && !awaitsRoom) {
             writeEntries();
         }
-        endWithoutLeader();
     }
 
     private void writeEntries() {
-        if (promisedIndex() <= log.baseIndex()) {
-            state = State.BROKEN;
+        if (!canKeepPromise()) {
             return;
         }
         switch (state) {
             case REPLY -> writeReply();
             case TAIL -> writeTail();
-            default -> {
-                reader.finishEntry();
-                state = reader.isWithinEntry() ? state : State.OVER;
-            }
+            default -> state = reader.finishEntry() ? State.OVER : state;
         }
         awaitsRoom = output.room() == 0;
+        // Only a gap stops a reply that has room.
+        if (state == State.REPLY && !awaitsRoom) {
+            canKeepPromise();
+        }
+    }
+
+    /** Whether the rest of a partly written reply can be read now. If not, the command waits or is broken. */
+    private boolean canKeepPromise() {
+        if (promisedIndex() > log.baseIndex()) {
+            return true;
+        }
+        final long end = reader.includesMessages() ? log.firstIndex() : log.endOfGapAt(promisedIndex());
+        awaitsRuns = end == LogView.UNKNOWN;
+        state = end > 0 ? State.BROKEN : state;
+        return end == 0;
     }
 }

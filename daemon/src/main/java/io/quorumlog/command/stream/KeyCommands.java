@@ -39,7 +39,7 @@ public final class KeyCommands {
     }
 
     public static Result dbsize(final Request request, final Call call, final Result result) {
-        return result.integer(call.streams().count());
+        return result.integer(call.streams().namedCount());
     }
 
     /** DEL and UNLINK. A request with many keys runs in parts. */

@@ -169,7 +169,8 @@ public final class Gatherer implements BackgroundTask {
                 break;
             }
             streams.selectRow(scan.row());
-            progress = isSparing && isQueue() ? Progress.DONE : packer.step(youngFrom, isIdle);
+            final boolean isSkipped = streams.row().holdsRuns() || (isSparing && isQueue());
+            progress = isSkipped ? Progress.DONE : packer.step(youngFrom, isIdle);
             if (progress == Progress.DONE || progress == Progress.WAITING) {
                 hasWaited |= progress == Progress.WAITING;
                 scan.pass(streams.row().buffer, 0, streams.row().keyLength);

@@ -2,6 +2,7 @@ package io.quorumlog.stream.cleaner;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
@@ -49,6 +50,7 @@ public final class LogSamples {
         long bytes;
 
         byte kind;
+        boolean isRun;
         boolean isLive;
 
         // The pointer of the table under which the last search has found it, and its position there. 0 if there was
@@ -59,6 +61,7 @@ public final class LogSamples {
         void copyEntry(final Sample other) {
             index = other.index;
             kind = other.kind;
+            isRun = other.isRun;
             isLive = RecordKind.holdsMessages(kind);
             rootIndex = 0;
             id.set(other.id);
@@ -189,6 +192,7 @@ public final class LogSamples {
                 sample.kind = kind;
                 sample.isLive = RecordKind.holdsMessages(kind);
                 if (sample.isLive) {
+                    sample.isRun = PlainRun.isRun(entry);
                     sample.id.set(anyMessage(entry));
                     sample.nameLength = MessageEntry.nameLength(entry);
                     sample.name.putBytes(
@@ -211,10 +215,15 @@ public final class LogSamples {
     }
 
     private boolean isLive(final Sample sample) {
-        if (!streams.find(sample.name, 0, sample.nameLength) || streams.row().oldestIndex > sample.index) {
-            return false;
+        if (sample.isRun) {
+            streams.selectRuns();
+        } else {
+            streams.find(sample.name, 0, sample.nameLength);
         }
         final StreamRow stream = streams.row();
+        if (stream.number == 0 || stream.oldestIndex > sample.index) {
+            return false;
+        }
         if (stream.number != decodedStream) {
             streams.index().readRoot(stream, tree.root);
             decodedStream = stream.number;
@@ -300,15 +309,11 @@ public final class LogSamples {
      * Where cleaning gains most, if a byte of garbage is worth copying {@code price} bytes.
      *
      * @param stepBytes the live bytes of one step, which may write the row of each stream again
-     * @param keepsPlain whether plain entries that are not trimmed count as live
+     * @param plainPrice the same for copying plain entries that are not trimmed, at most {@code price}; 0 if they count as garbage
      * @return an index up to {@code limit}; 0 if no part with at least {@code leastGarbage} is worth it
      */
     public long bestEnd(
-            final long limit,
-            final int price,
-            final long leastGarbage,
-            final long stepBytes,
-            final boolean keepsPlain) {
+            final long limit, final int price, final long leastGarbage, final long stepBytes, final int plainPrice) {
         final double overhead = Math.min(1, 2.0 * rewrittenBytes() / Math.max(1, stepBytes));
         long garbage = -streams.checkpointBytes();
         long live = streams.checkpointBytes();
@@ -316,9 +321,10 @@ public final class LogSamples {
         long best = 0;
         for (int i = firstUnreleased(); i < samples.size() && samples.get(i).index < limit; i++) {
             final Sample sample = samples.get(i);
-            long cost = sample.isLive || (keepsPlain && isPlain(sample)) ? sample.bytes : 0;
+            final boolean isCarried = plainPrice > 0 && isPlain(sample);
+            long cost = sample.isLive || isCarried ? sample.bytes : 0;
             cost += sample.kind == RecordKind.MESSAGE ? (long) (cost * overhead) : 0;
-            live += cost;
+            live += isCarried ? cost * price / plainPrice : cost;
             garbage += sample.bytes - cost;
             if (garbage >= leastGarbage && price * garbage - live > bestGain) {
                 bestGain = price * garbage - live;
@@ -339,7 +345,7 @@ public final class LogSamples {
     public long endAfterLive(final long bytes) {
         long live = 0;
         for (int i = firstUnreleased(); i < samples.size(); i++) {
-            live += samples.get(i).isLive ? samples.get(i).bytes : 0;
+            live += samples.get(i).isLive || isPlain(samples.get(i)) ? samples.get(i).bytes : 0;
             if (live > bytes) {
                 return samples.get(i).index + 1;
             }

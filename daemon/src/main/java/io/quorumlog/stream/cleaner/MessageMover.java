@@ -2,6 +2,7 @@ package io.quorumlog.stream.cleaner;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
@@ -158,7 +159,7 @@ final class MessageMover {
         final LogRecord entry = reader.message(list.index(slot), true);
         final MessageCursor message = reader.cursor();
         message.find(entry, list.ms(slot), list.sequence(slot));
-        if (message.length() <= PackWriter.MAX_FIELDS_BYTES) {
+        if (message.length() <= PackWriter.MAX_FIELDS_BYTES && !stream.holdsRuns()) {
             final int bytes = pack.bytesFor(message);
             if (!batch.take(bytes)) {
                 return false;
@@ -167,20 +168,27 @@ final class MessageMover {
             open(bytes, depth);
             return true;
         }
-        final int length = entry.payloadLength();
         // The limit can be below a stored message, if max-entry-bytes was lowered. No follower would accept that copy.
-        if (length > writer.maxCopyBytes() || !batch.take(entry.length())) {
+        if ((entry.payloadLength() > writer.maxCopyBytes() && !stream.holdsRuns()) || !batch.take(entry.length())) {
             batch.fill();
             return false;
         }
-        writer.chooseBuffer(length);
-        writer.message().putBytes(0, entry.buffer(), LogRecord.HEADER_LENGTH, length);
-        // A copy implies no change of the row.
-        MessageEntry.encodeHeader(writer.message(), list.ms(slot), list.sequence(slot), stream.nameLength());
+        writer.chooseBuffer(entry.payloadLength());
+        // The deleted records of the first run must not survive an erasure.
+        final int length = stream.holdsRuns()
+                ? PlainRun.copyFrom(log.plainTrimPoint(), entry, writer.message())
+                : copyMessage(entry);
         open(length, depth);
         final long copy = proposer.appendReferenced(RecordKind.COPY, writer.message(), length);
         list.repoint(slot, copy, copy);
         return true;
+    }
+
+    private int copyMessage(final LogRecord entry) {
+        writer.message().putBytes(0, entry.buffer(), LogRecord.HEADER_LENGTH, entry.payloadLength());
+        // A copy implies no change of the row.
+        MessageEntry.encodeHeader(writer.message(), reading.ms(), reading.sequence(), stream.nameLength());
+        return entry.payloadLength();
     }
 
     private void open(final int length, final int nodes) {

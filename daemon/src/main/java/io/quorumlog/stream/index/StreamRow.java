@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowKind;
+import io.quorumlog.table.RowMap;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -22,6 +23,9 @@ public final class StreamRow {
 
     public static final int NAME_OFFSET = 1 + HASH_LENGTH;
     public static final long UNKNOWN = 0;
+
+    /** The key of the internal stream of {@link PlainRun}s. No name has it, because the hash of the empty name is not 0. */
+    public static final DirectBuffer KEY_OF_RUNS = new UnsafeBuffer(Arrays.copyOf(new byte[] {TYPE}, NAME_OFFSET));
 
     private static final int MAX_FIELDS_BYTES = 13 * Varints.MAX_LENGTH;
 
@@ -109,10 +113,20 @@ public final class StreamRow {
         keyLength = NAME_OFFSET + nameLength;
     }
 
-    /** Sets the key of the internal stream of {@link PlainRun}s. No name has that key, because the empty name has another hash. */
+    /** Sets the key of the stream of {@link PlainRun}s. */
     public void setKeyOfRuns() {
-        putHash(buffer, 0);
+        buffer.putBytes(0, KEY_OF_RUNS, 0, NAME_OFFSET);
         keyLength = NAME_OFFSET;
+    }
+
+    /** Becomes the row of the stream of {@link PlainRun}s, or that of an empty one if the table lacks it. It uses {@code row} to search. */
+    public void findRuns(final RowMap rows, final Row row) {
+        setKeyOfRuns();
+        if (rows.find(buffer, 0, keyLength, row)) {
+            decodeValue(row);
+        } else {
+            reset();
+        }
     }
 
     public boolean holdsRuns() {

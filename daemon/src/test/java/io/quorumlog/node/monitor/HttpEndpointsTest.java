@@ -66,6 +66,7 @@ class HttpEndpointsTest {
                 "",
                 new NodeStatus.ClusterLevel(level, 1, level, Level.NEWEST),
                 1,
+                1,
                 2,
                 2,
                 2,

@@ -166,7 +166,8 @@ class CleanerTest {
         assertEquals(100, member.copies());
         member.ask("XADD b 1 f new");
 
-        assertTrue(member.ask("READ 0 ALL").matches("\\*1 \\*6 (:\\d+ ){3}\\*2 \\$1 f \\$3 new \\$1 b \\$3 1-0"));
+        assertTrue(member.ask("READ " + member.log.firstIndex() + " ALL")
+                .matches("\\*1 \\*6 (:\\d+ ){3}\\*2 \\$1 f \\$3 new \\$1 b \\$3 1-0"));
     }
 
     @Test
@@ -613,7 +614,7 @@ class CleanerTest {
         assertTrue(member.log.baseIndex() >= first);
         assertEquals("*1 " + message("1-0", "v"), member.ask("XRANGE quiet - +"));
         member.idle(60);
-        assertEquals("*0", member.ask("READ 0 ALL"));
+        assertEquals("*0", member.ask("READ " + member.log.firstIndex() + " ALL"));
         assertAtRest();
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.stream.cleaner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.stream.StreamModel;
@@ -193,17 +194,14 @@ class GathererTest {
     @Test
     void autoStopsAtATenthOfTheDiskUnlessCompactionCanFreeTheOriginals() {
         gatherSparingly();
-        final long plain = member.number("APPEND plain");
+        member.number("APPEND plain");
         interleave(1, 20);
         member.disk.total = 9 * member.log.bytes();
         assertComesToRestWith(0);
         assertEquals(
-                "the log takes a tenth of the disk of member 1; to continue, set gathering=on, or free the originals with TRIM "
-                        + (plain + 1)
-                        + ", which deletes the plain entries, and COMPACTION on, which shortens the history of READ ... ALL",
+                "the log takes a tenth of the disk of member 1; to continue, set gathering=on, or free the originals with COMPACTION on, which shortens the history of READ ... ALL",
                 status("gathering_paused_by"));
 
-        member.number("TRIM " + (plain + 1));
         member.ask("COMPACTION auto");
         member.idle(UNTIL_GATHERED_SECONDS);
         assertEquals("0", status("gathered_messages_total"));
@@ -213,7 +211,8 @@ class GathererTest {
     }
 
     @Test
-    void plainEntryKeepsAutoFromRelyingOnCompaction() {
+    void plainEntryKeepsAutoFromRelyingOnCompactionAtThePreviousLevel() {
+        member = new SingleMember(256 * 1024, TableLimits.DEFAULT, Level.OLDEST);
         gatherSparingly();
         member.ask("APPEND plain", "COMPACTION on");
         interleave(1, 20);

@@ -147,7 +147,7 @@ class StreamRetentionTest {
         member.ask("XADD a 1 f v");
         member.number("TRIM " + (last + 1));
         member.idle(20);
-        assertTrue(member.ask("READ 0 ALL").endsWith(" $1 a $3 1-0"));
+        assertTrue(member.ask("READ " + member.log.firstIndex() + " ALL").endsWith(" $1 a $3 1-0"));
     }
 
     @Test
