@@ -179,9 +179,10 @@ final class CarryPolicy {
         if (droppedBefore == log.plainTrimPoint() && droppedInTerm == raft.term()) {
             return true;
         }
-        if (!raft.acceptsControlEntries() || !streams.isReady() || !carrier.dropDeleted()) {
+        if (!raft.acceptsControlEntries() || !streams.isReady()) {
             return false;
         }
+        carrier.dropDeleted();
         droppedBefore = log.plainTrimPoint();
         droppedInTerm = raft.term();
         return true;

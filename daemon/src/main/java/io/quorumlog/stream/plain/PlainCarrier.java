@@ -133,22 +133,19 @@ public final class PlainCarrier {
 
     /**
      * Removes the runs whose records a committed trim has deleted. Their files stay until they are cleaned, so the stream's highest deleted
-     * ID notes the end of the log, as its sequence number. Returns false if Raft accepts nothing now.
+     * ID notes the end of the log, as its sequence number. Raft must accept control entries.
      */
-    public boolean dropDeleted() {
+    public void dropDeleted() {
         if (!carried.hasDeletedRecord()) {
-            return true;
+            return;
         }
         streams.selectRuns();
         final StreamTree tree = streams.tree();
         final long count = tree.rankFrom(id.set(log.plainTrimPoint(), 0)) - tree.first();
-        if (!writer.reserveDeletion(writer.changeBytes())) {
-            return false;
-        }
+        Invariant.check(proposer.reserveControl(0, 0, writer.changeBytes()), "Raft refuses to drop runs");
         writer.trim(count);
         stream.maxDeletedId.set(0, log.lastIndex());
         writer.store();
         writer.endBatch();
-        return true;
     }
 }
