@@ -68,9 +68,6 @@ public interface ReplicaHost {
     /** Background work has met a damaged entry, and continues without it. */
     void onDamage(DamagedLogException damage);
 
-    /** Never called. */
-    default void onDiskFull() {}
-
     /** Another member reports that this one was removed from the cluster. The node must stop. */
     void onRemoved(int reporter);
 }

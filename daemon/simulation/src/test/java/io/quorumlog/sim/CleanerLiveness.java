@@ -10,7 +10,7 @@ final class CleanerLiveness {
         final ReplicaLog log = simulation.leader().log();
         final SimStreamClient client = simulation.streamClientAt(simulation.leader());
         final long end = simulation.invariants().committed().lastIndex() + 1;
-        if (end <= log.firstIndex()) {
+        if (end <= log.plainTrimPoint()) {
             return; // This TRIM would do nothing.
         }
         client.call("TRIM " + end, reply -> {});

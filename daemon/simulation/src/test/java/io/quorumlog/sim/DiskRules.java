@@ -1,5 +1,7 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.ObservedMember;
@@ -37,6 +39,29 @@ final class DiskRules {
         }
         if (mayCompact && commandedBefore == 0) {
             simulation.reached(Outcome.LOG_COMPACTED);
+        }
+    }
+
+    /** Compaction carries a young entry only if writes are about to be refused. */
+    void onRunWritten(final SimNode leader, final LogRecord run) {
+        final long lastCarried = MessageEntry.ms(run);
+        if (MessageEntry.sequence(run) > 0) {
+            simulation.reached(Outcome.CARRIED_IN_PIECES);
+        }
+        if (lastCarried < leader.log().nextFirstIndex()) {
+            simulation.reached(Outcome.CARRIED_AGAIN);
+            return;
+        }
+        final boolean isRequested = simulation.plainTrims().isCarryingRequested(lastCarried);
+        simulation.reached(isRequested ? Outcome.CARRIED_ON_REQUEST : Outcome.CARRIED_BY_COMPACTION);
+        final long ageMs = run.timestampMs()
+                - simulation.invariants().member(leader.id()).entry(lastCarried).timestampMs();
+        if (!isRequested
+                && !simulation.mayLackSpace()
+                && ageMs < simulation.writerPlan().limits().carryAfterMs()) {
+            throw new BrokenInvariant(
+                    "YoungEntriesStay",
+                    "member " + leader.id() + " carries entry " + lastCarried + " after " + ageMs + " ms");
         }
     }
 

@@ -266,8 +266,11 @@ final class FaultPlan {
                 ? 2 * maxEntryBytes + (int) random.betweenByMagnitude(KIB, 8 * KIB)
                 : usualFileBytes;
         payloadBytes = trims ? Math.max(usualPayloadBytes, (int) random.between(100, 900)) : usualPayloadBytes;
-        retainBytes =
-                trims && !isScripted && random.percent(60) ? random.between(2, 6) * fileBytes : disks.retainBytes();
+        // Under a limit on the size, little is carried.
+        final boolean limitsSize = trims && (!mix.has(Feature.CARRYING) || random.percent(30));
+        retainBytes = limitsSize && !isScripted && random.percent(60)
+                ? random.between(2, 6) * fileBytes
+                : disks.retainBytes();
         // While a stream has messages, the leader trims 20 times in this period. The members agree on the log
         // only between two trims, so those must be two round trips apart.
         final long leastRetainMs = mix.usesStreams()
@@ -281,7 +284,7 @@ final class FaultPlan {
         trimPercent = trims && random.percent(60) ? (int) random.between(1, 4) : 0;
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         crowds = random.percent(15);
-        retainFreeBytes = trims || isScripted ? SimRoom.WANTED_FREE_BYTES : disks.retainFreeBytes();
+        retainFreeBytes = limitsSize || isScripted ? SimRoom.WANTED_FREE_BYTES : disks.retainFreeBytes();
         mixedRetention = isFixed && trims && random.percent(30);
         isCalm = !isScripted && random.percent(4);
     }

@@ -2,6 +2,7 @@ package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
@@ -60,7 +61,16 @@ final class MemberWatch {
             copyIndex = record.index();
             simulation.reached(Outcome.MESSAGE_MOVED);
         }
-        simulation.trace(member, writing(record.kind()), 0, record.index(), record.term(), null);
+        if (role == RoleKind.LEADER && PlainRun.isRun(record)) {
+            simulation.diskRules().onRunWritten(simulation.node(member), record);
+        }
+        simulation.trace(
+                member,
+                PlainRun.isRun(record) ? "writes run" : writing(record.kind()),
+                0,
+                record.index(),
+                record.term(),
+                null);
         simulation.invariants().onRecord(member, record);
         if (record.kind() == RecordKind.LEVEL && role == RoleKind.LEADER && simulation.has(Feature.UPGRADES)) {
             onLevelWritten(record.index());

@@ -146,6 +146,23 @@ enum Outcome {
     /** It also needed the command that its OOM error named. */
     RESUMED_AFTER_COMMAND,
 
+    /** A leader wrote a run of plain entries for a command. */
+    CARRIED_ON_REQUEST,
+    /** It did so without one. */
+    CARRIED_BY_COMPACTION,
+    /** An entry was too large for one run. */
+    CARRIED_IN_PIECES,
+    /** The cleaner moved a run. */
+    CARRIED_AGAIN,
+    /** A trim ended among the carried entries. */
+    CARRIED_ENTRIES_TRIMMED,
+    CARRIED_ENTRY_READ_ON_LEADER,
+    CARRIED_ENTRY_READ_ON_FOLLOWER,
+    /** A read began on a member whose table was not ready, and later returned a carried entry. */
+    CARRIED_ENTRY_AWAITED,
+    /** READ with ALL got TRIMMED for the position 0 or a time. */
+    REPLAY_TRIMMED,
+
     BACKUP_FINISHED,
     /** A backup added to the chain of an earlier one. */
     BACKUP_CONTINUED,

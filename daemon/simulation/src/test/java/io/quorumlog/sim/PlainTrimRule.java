@@ -13,20 +13,35 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PlainTrimRule {
-    private static final Pattern TRIM = Pattern.compile("\\*2\r\n\\$4\r\nTRIM\r\n\\$\\d+\r\n(\\d+)\r\n");
+    /** The number of words, and the index. ERASE TRIM and TRIM with KEEP have three words. */
+    private static final Pattern TRIM =
+            Pattern.compile("\\*(\\d)\r\n(?:\\$5\r\nERASE\r\n)?\\$4\r\nTRIM\r\n\\$\\d+\r\n(\\d+)\r\n");
+
     private static final int MOST_TRIM_BYTES = 50;
 
-    /** The highest index of any such TRIM so far. */
+    /** The highest index of any TRIM so far that deletes plain entries. */
     private long commandedBefore;
+    /** The same for the commands that keep them. */
+    private long keptBefore;
 
     /** Any client sends a request. */
     void onRequest(final byte[] request) {
-        if (request.length <= MOST_TRIM_BYTES) {
-            final Matcher trim = TRIM.matcher(new String(request, ISO_8859_1));
-            if (trim.matches()) {
-                commandedBefore = Math.max(commandedBefore, Long.parseLong(trim.group(1)));
-            }
+        final Matcher trim =
+                TRIM.matcher(new String(request, 0, Math.min(request.length, MOST_TRIM_BYTES), ISO_8859_1));
+        if (!trim.lookingAt()) {
+            return;
         }
+        final long index = Long.parseLong(trim.group(2));
+        if (trim.group(1).equals("2")) {
+            commandedBefore = Math.max(commandedBefore, index);
+        } else {
+            keptBefore = Math.max(keptBefore, index);
+        }
+    }
+
+    /** Whether a command has asked to trim past this entry, and to keep it. */
+    boolean isCarryingRequested(final long index) {
+        return index < keptBefore;
     }
 
     /** A leader writes a trim that retention has not caused, and that deletes the plain entries up to an index. */

@@ -38,7 +38,7 @@ final class SimCarryingClient {
         // Otherwise the commands would leave compaction nothing to do.
         commandPercent = isFinite && random.percent(50) ? 0 : (int) random.between(2, 12);
         deletes = random.percent(60);
-        bytesLeft = isFinite ? DiskPlan.MIN_DISK_BYTES / 12 : 2 * DiskPlan.MAX_DISK_BYTES;
+        bytesLeft = isFinite ? DiskPlan.MIN_DISK_BYTES / 12 : simulation.plan().maxEntryBytes * 12L + 64 * 1024;
     }
 
     /** Takes a step, and schedules the next one. */
@@ -110,6 +110,8 @@ final class SimCarryingClient {
                             random.percent(70) ? committed.trimmedBefore(last) : index));
         } else if (choice < 6) {
             send("ERASE TRIM " + index);
+        } else {
+            send("TRIM " + index + " KEEP");
         }
     }
 
@@ -123,6 +125,7 @@ final class SimCarryingClient {
     }
 
     private static boolean isExpected(final Reply.Failure failure) {
-        return failure.text().matches("ERR (the files hold plain|member \\d+ has no room|index).*");
+        return failure.text()
+                .matches("TRYAGAIN .*|ERR (the files hold|member \\d+ has no room|index|TRIM with KEEP needs).*");
     }
 }

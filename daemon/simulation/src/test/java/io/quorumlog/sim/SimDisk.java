@@ -79,9 +79,9 @@ final class SimDisk extends ForwardingRecordStream {
      * and what stands behind it until then.
      */
     void requestFlush(final boolean withHardState) {
-        // Files are deleted only after a real flush, so finite disks need the product's background flush.
-        final boolean isDue =
-                simulation.plan().disks.isFinite() && simulation.queue().nowNs() - flushBeganNs >= BACKGROUND_FLUSH_NS;
+        // Files are deleted only after a real flush, so finite disks and erasures need the product's background flush.
+        final boolean needsDeletions = simulation.plan().disks.isFinite() || simulation.has(Feature.CARRYING);
+        final boolean isDue = needsDeletions && simulation.queue().nowNs() - flushBeganNs >= BACKGROUND_FLUSH_NS;
         if (simulation.plan().pageCache && !withHardState && !isDue && !flushing) {
             cachedSeq = stream.lastSeq();
             simulation.invariants().onDurable(member, seqBase + cachedSeq);

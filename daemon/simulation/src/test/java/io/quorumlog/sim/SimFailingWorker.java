@@ -114,6 +114,6 @@ final class SimFailingWorker {
     private static boolean isExpected(final String request, final Reply.Failure failure) {
         return SimGroupClient.isExpected(failure)
                 || (request.startsWith("ERASE")
-                        && failure.text().matches("ERR (the files hold plain|member \\d+ has no room).*"));
+                        && failure.text().matches("ERR (the files hold|member \\d+ has no room).*"));
     }
 }

@@ -353,6 +353,9 @@ final class SimNode implements ReplicaHost {
         if (lastDeleted == null) {
             return;
         }
+        if (lastDeleted.index() < log.firstIndex()) {
+            simulation.reached(Outcome.CARRIED_ENTRIES_TRIMMED);
+        }
         if (!isFiringTimers || lacksRetention) {
             simulation.plainTrims().onDeleted(id, lastDeleted.index());
             return;
@@ -1013,11 +1016,6 @@ final class SimNode implements ReplicaHost {
     @Override
     public AccessPolicy accessPolicy() {
         return simulation.has(Feature.FORWARDING) ? SimGuest.policyOf(id()) : AccessPolicy.OPEN;
-    }
-
-    @Override
-    public void onDiskFull() {
-        stop();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorumlog.sim;
 
 import io.quorumlog.client.internal.ReplyParser;
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.CommittedLog;
 import io.quorumlog.sim.invariant.PlainEntriesAreReadable;
 import io.quorumlog.sim.invariant.PlainRead;
@@ -25,9 +26,16 @@ final class SimPlainReader implements SimConnection.Client {
     /**
      * @param count 0 for a TAIL
      * @param endIndex a READ must not lack an entry up to here
+     * @param wasReady whether the member's table was ready when the request was sent
      */
     private record Request(
-            SimConnection connection, ReplyParser parser, PlainRead read, long count, long endIndex, long untilNs) {}
+            SimConnection connection,
+            ReplyParser parser,
+            PlainRead read,
+            long count,
+            long endIndex,
+            boolean wasReady,
+            long untilNs) {}
 
     private @Nullable Request request;
 
@@ -76,6 +84,7 @@ final class SimPlainReader implements SimConnection.Client {
                 new PlainRead(start, simulation.invariants().member(node.id())),
                 count,
                 isStale ? simulation.invariants().member(node.id()).commitIndex() : committed.lastIndex(),
+                node.isTableReady(),
                 nowNs + (count == 0 ? random.below(100) * patienceNs / 100 : patienceNs));
         final String words = (count == 0 ? "TAIL " + start : "READ " + start + " COUNT " + count)
                 + (count > 0 && random.percent(20) ? " BLOCK " + random.between(1, 200) : "")
@@ -97,12 +106,12 @@ final class SimPlainReader implements SimConnection.Client {
         final long last = committed.lastIndex();
         final boolean isAll = random.percent(15);
         if (last == 0 || random.percent(30)) {
-            return new PlainRead.Start(0, false, false);
+            return new PlainRead.Start(0, false, isAll);
         }
         final long trimPoint = Math.min(last, committed.plainTrimmedBefore(last));
         final long index = random.between(random.percent(80) ? trimPoint : 1, last);
         return random.percent(35)
-                ? new PlainRead.Start(committed.entry(index).timestampMs() + random.below(2), true, false)
+                ? new PlainRead.Start(committed.entry(index).timestampMs() + random.below(2), true, isAll)
                 : new PlainRead.Start(index, false, isAll);
     }
 
@@ -139,17 +148,37 @@ final class SimPlainReader implements SimConnection.Client {
             hangUp();
         } else if (reply instanceof Reply.Array entry && asked.count() == 0) {
             rule.onEntry(asked.read(), entry);
+            count(asked, entry);
         } else if (reply instanceof Reply.Array page) {
             rule.onPage(asked.read(), page.values(), asked.count(), asked.endIndex());
+            page.values().stream().findFirst().ifPresent(entry -> count(asked, (Reply.Array) entry));
             hangUp();
         }
     }
 
     private void onFailure(final Request asked, final Reply.Failure failure) {
         if (failure.code().equals("TRIMMED")) {
+            if (asked.read().isReplayFromTheStart()) {
+                simulation.reached(Outcome.REPLAY_TRIMMED);
+            }
             rule.onTrimmed(asked.read(), failure);
         } else if (!Set.of("NOTLEADER", "NOLEADER").contains(failure.code())) {
             throw new AssertionError(asked.read() + " is told " + failure.text());
+        }
+    }
+
+    private void count(final Request asked, final Reply.Array entry) {
+        final SimNode node = simulation.node(asked.connection().member());
+        final long index = ((Reply.Number) entry.values().get(0)).value();
+        if (!node.isUp() || index > node.log().baseIndex()) {
+            return;
+        }
+        simulation.reached(
+                node.role() == RoleKind.LEADER
+                        ? Outcome.CARRIED_ENTRY_READ_ON_LEADER
+                        : Outcome.CARRIED_ENTRY_READ_ON_FOLLOWER);
+        if (!asked.wasReady()) {
+            simulation.reached(Outcome.CARRIED_ENTRY_AWAITED);
         }
     }
 }

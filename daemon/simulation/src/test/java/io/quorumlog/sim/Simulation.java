@@ -118,7 +118,7 @@ final class Simulation {
         for (int i = 0; i < clients.length; i++) {
             clients[i] = new SimClient(this, i + 1, random.split());
         }
-        writerPlan = WriterPlan.draw(mix, random.split());
+        writerPlan = WriterPlan.draw(mix, plan.maxEntryBytes, random.split());
         if (has(Feature.GATHERING)) {
             // Clocks drift by up to 5%.
             invariants.copies().allowGathering(writerPlan.limits().gatherAfterMs() * 900_000, queue::nowNs);
@@ -291,6 +291,9 @@ final class Simulation {
             if (has(Feature.GATHERING)) {
                 GatheringLiveness.check(this);
             }
+            if (has(Feature.CARRYING)) {
+                new CarryingLiveness(this).check(laterClients);
+            }
             // These scripts write more than a finite disk holds.
             if (has(Feature.STREAMS) && !plan.disks.isFinite()) {
                 checkStreams();
@@ -421,7 +424,7 @@ final class Simulation {
      * All are connected, so that who is blank is brought up to date: without that, a minority's failure could leave no
      * majority that counts.
      */
-    private void comeToBeWhole() {
+    void comeToBeWhole() {
         final long healedNs = queue.nowNs();
         while (invariants.blankMembers() > 0) {
             lookAgain(healedNs, invariants.blankMembers() + " members are still blank");

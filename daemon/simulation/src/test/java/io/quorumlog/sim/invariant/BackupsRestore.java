@@ -34,6 +34,12 @@ public final class BackupsRestore extends SimulationInvariant {
         if (!Objects.equals(committed.clientEntryFrom(trimmedBefore), committed.clientEntryFrom(log.firstIndex()))) {
             throw broken("point " + point + " starts at " + log.firstIndex() + " instead of " + trimmedBefore);
         }
+        final long deletedBefore = committed.plainTrimmedBefore(point);
+        if (!Objects.equals(
+                committed.clientEntryFrom(deletedBefore), committed.clientEntryFrom(log.plainTrimPoint()))) {
+            throw broken("point " + point + " has plain entries from " + log.plainTrimPoint() + " instead of "
+                    + deletedBefore);
+        }
         final TableReplay replay = new TableReplay(log.baseIndex() + 1, new ImpliedRows());
         final EntryCursor cursor = new EntryCursor(log.baseIndex() + 1);
         for (long index = log.baseIndex() + 1; index <= point; index++) {

@@ -48,7 +48,7 @@ public final class CopiesAreNeeded extends SimulationInvariant {
 
     @Override
     void onCommitted(final ObservedEntry entry) {
-        if (!RecordKind.isCopy(entry.kind())) {
+        if (!RecordKind.isCopy(entry.kind()) || ObservedRun.isRun(entry)) {
             return;
         }
         final List<Long> originals =

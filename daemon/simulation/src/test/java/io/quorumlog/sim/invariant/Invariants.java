@@ -52,6 +52,7 @@ public final class Invariants {
     private final CopiesAreNeeded copies = new CopiesAreNeeded(committed, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final PlainEntriesAreReadable plainEntries = new PlainEntriesAreReadable(committed);
+    private final RunsHoldTheirEntries runs = new RunsHoldTheirEntries(committed, tables);
     private final BackupsRestore backups = new BackupsRestore(committed, tables);
     private final ObservedMember[] members;
     private final Memberships memberships;
@@ -115,6 +116,7 @@ public final class Invariants {
             histories,
             failureRecords,
             messages,
+            runs,
         };
     }
 
@@ -184,6 +186,10 @@ public final class Invariants {
 
     public PlainEntriesAreReadable plainEntries() {
         return plainEntries;
+    }
+
+    public RunsHoldTheirEntries runs() {
+        return runs;
     }
 
     public BackupsRestore backups() {

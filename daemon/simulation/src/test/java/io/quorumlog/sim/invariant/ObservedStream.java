@@ -61,6 +61,10 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         }
 
         private static List<Message> decode(final ObservedEntry entry) {
+            if (ObservedRun.isRun(entry)) {
+                return List.of(
+                        new Message(ObservedRun.STREAM, ObservedRun.of(entry).id(), "", "", entry.index()));
+            }
             final ByteBuffer payload =
                     ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
             final long ms = payload.getLong();

@@ -41,6 +41,11 @@ public final class PlainRead {
         return nextIndex;
     }
 
+    /** Whether it has ALL, starts at 0 or at a time, and has returned nothing. */
+    public boolean isReplayFromTheStart() {
+        return start.isAll() && (start.isTime() || start.from() == 0) && nextIndex == 1;
+    }
+
     @Override
     public String toString() {
         return "the read of member " + member + " from " + start + ", now at " + nextIndex + ",";

@@ -153,6 +153,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
             next.put(message.stream(), before.with(message));
             states.add(next);
+        } else if (ObservedRun.isRun(entry)) {
+            isUsed = true;
         } else if (RecordKind.isCopy(entry.kind())) {
             final List<Message> copies = Message.allOf(entry);
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
@@ -160,14 +162,18 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             states.add(next);
         } else if ((!added.isEmpty() || isUsed || !changes.isEmpty())
                 && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
-            states.add(ObservedStream.all(tables.rowsAfter(entry.index(), entry.term()), committed::entry));
-            checkRows(withoutExempt(now() - 1), withoutExempt(now()), entry);
+            final Map<String, ObservedStream> all =
+                    ObservedStream.all(tables.rowsAfter(entry.index(), entry.term()), committed::entry);
             lowestIndexes.put(
                     entry.index(),
-                    states.get(now()).values().stream()
+                    all.values().stream()
                             .mapToLong(ObservedStream::lowestIndex)
                             .min()
                             .orElse(Long.MAX_VALUE));
+            // Runs keep their files, but clients do not see their stream.
+            all.remove(ObservedRun.STREAM);
+            states.add(all);
+            checkRows(withoutExempt(now() - 1), withoutExempt(now()), entry);
         }
     }
 

@@ -18,9 +18,9 @@ final class TrimIsAgreed extends SimulationInvariant {
         if (request.kind() == ClientRequest.Kind.TRIM
                 && reply instanceof Reply.Number first
                 && (first.value() < request.argument()
-                        || first.value() > committed.trimmedBefore(committed.lastIndex()))) {
+                        || first.value() > committed.plainTrimmedBefore(committed.lastIndex()))) {
             throw broken(request + " is answered " + first.value() + ", but what is before "
-                    + committed.trimmedBefore(committed.lastIndex()) + " is trimmed");
+                    + committed.plainTrimmedBefore(committed.lastIndex()) + " is trimmed");
         }
     }
 
