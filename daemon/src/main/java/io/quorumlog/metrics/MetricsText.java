@@ -101,11 +101,7 @@ public final class MetricsText {
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single("clients_held_back", GAUGE, "Clients paused by backpressure.", loop.clientsHeldBack());
         single("clients_blocked", GAUGE, "Clients in a blocking read.", replica.blockedClients());
-        single(
-                "clients_stalled_total",
-                COUNTER,
-                "Connections with stalled requests.",
-                replica.stalledConnectionsTotal());
+        single("clients_stalled_total", COUNTER, "Stalled connections.", replica.stalledConnectionsTotal());
         single(
                 "users_file_invalid",
                 GAUGE,
@@ -158,22 +154,15 @@ public final class MetricsText {
     }
 
     private void log(final NodeStatus status) {
-        single("first_index", GAUGE, "Index of the log's first entry.", status.firstIndex());
-        single("last_index", GAUGE, "Index of the log's last entry.", status.lastIndex());
+        single("first_index", GAUGE, "Start of the history.", status.firstIndex());
+        single("first_plain_index", GAUGE, "First plain index kept.", status.firstPlainIndex());
+        single("last_index", GAUGE, "Last index.", status.lastIndex());
         single("durable_index", GAUGE, "Highest durable index.", status.durableIndex());
         single("commit_index", GAUGE, "Highest committed index.", status.commitIndex());
         single("last_client_index", GAUGE, "Last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
-        single(
-                "live_bytes",
-                GAUGE,
-                "Estimated live part of the log.",
-                status.space().liveBytes());
-        single(
-                "reclaimable_bytes",
-                GAUGE,
-                "Estimated garbage in the log.",
-                status.space().reclaimableBytes());
+        single("live_bytes", GAUGE, "Estimated live data.", status.space().liveBytes());
+        single("reclaimable_bytes", GAUGE, "Estimated garbage.", status.space().reclaimableBytes());
         single(
                 "compaction_active",
                 GAUGE,
@@ -200,7 +189,7 @@ public final class MetricsText {
     }
 
     private void retention(final ReplicaFigures replica, final NodeStatus status) {
-        metric("trims_total", COUNTER, "Trims that deleted client entries.");
+        metric("trims_total", COUNTER, "Trims of client entries.");
         for (final TrimCause cause : TrimCause.values()) {
             labelled("cause", cause, replica.trims()[cause.ordinal()]);
         }
@@ -256,11 +245,11 @@ public final class MetricsText {
                 sample(labels.get(i), value.applyAsLong(groups.get(i)));
             }
         };
-        metric("group_lag_messages", GAUGE, "Leader: messages yet to be received.");
+        metric("group_lag_messages", GAUGE, "Leader: undelivered messages.");
         samples.accept(GroupLags.Group::lag);
         metric("group_pending_messages", GAUGE, "Leader: unacknowledged messages.");
         samples.accept(GroupLags.Group::pending);
-        metric("group_deferred", GAUGE, "Leader: 1 while the group is not meant to deliver.");
+        metric("group_deferred", GAUGE, "Leader: 1 if not meant to deliver.");
         for (int i = 0; i < labels.size(); i++) {
             if (groups.get(i).isDeferred()) {
                 sample(labels.get(i), 1);
@@ -268,15 +257,15 @@ public final class MetricsText {
         }
         labels.subList(Math.max(1, labelsThatFit(groups, detailLabelBytes).size()), labels.size())
                 .clear();
-        metric("group_oldest_pending_age_seconds", GAUGE, "Leader: age of the oldest pending message.");
+        metric("group_oldest_pending_age_seconds", GAUGE, "Leader: oldest pending message's age.");
         samples.accept(group -> group.oldestPendingMs() / 1000);
-        metric("group_deliveries_total", COUNTER, "Leader: messages delivered to the group.");
+        metric("group_deliveries_total", COUNTER, "Leader: messages delivered.");
         samples.accept(GroupLags.Group::deliveries);
         metric("group_dead_letters_total", COUNTER, "Leader: dead letters.");
         samples.accept(GroupLags.Group::deadLetters);
         metric("group_trimmed_unread_total", COUNTER, "Leader: messages removed unread.");
         samples.accept(GroupLags.Group::removedUnread);
-        metric("group_trimmed_pending_total", COUNTER, "Leader: messages removed while pending.");
+        metric("group_trimmed_pending_total", COUNTER, "Leader: removed while pending.");
         samples.accept(GroupLags.Group::removedPending);
     }
 
@@ -297,7 +286,7 @@ public final class MetricsText {
         metric("group_held_up", GAUGE, "Leader: 1 for such a group.");
         groups.forEach(group -> sample(labels(group.stream(), group.name()), 1));
         groups.removeIf(group -> group.keyMessages() == 0);
-        metric("group_key_waiting_messages", GAUGE, "Leader: of the key that holds up this group.");
+        metric("group_key_waiting_messages", GAUGE, "Leader: of the blocking key.");
         groups.forEach(group -> sample(
                 labels(group.stream(), group.name()) + ",message_id=\"" + escaped(group.messageId()) + "\"",
                 group.keyMessages()));
@@ -372,8 +361,8 @@ public final class MetricsText {
 
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {
         single("appends_total", COUNTER, "Acknowledged appends and messages.", status.appendsTotal());
-        single("reads_total", COUNTER, "READ, TAIL, LAST and stream reads.", status.readsTotal());
-        metric("errors_total", COUNTER, "Error replies, by error code.");
+        single("reads_total", COUNTER, "Reads of entries and messages.", status.readsTotal());
+        metric("errors_total", COUNTER, "Error replies, by code.");
         final List<String> codes = ErrorCounts.CODES;
         for (int i = 0; i < codes.size(); i++) {
             labelled("code", codes.get(i), replica.errors()[i]);
@@ -415,7 +404,7 @@ public final class MetricsText {
         if (members.size() == 1) {
             return;
         }
-        metric("peer_acknowledge_duration_seconds", "histogram", "Leader: time until the peer has flushed.");
+        metric("peer_acknowledge_duration_seconds", "histogram", "Leader: time until it has flushed.");
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() != replica.status().nodeId()) {
                 histogram("peer=\"" + members.get(i).id() + "\"", replica.acknowledgements()[i]);
@@ -432,15 +421,15 @@ public final class MetricsText {
     /** These have the names that all programs give them. */
     private void process(final ProcessFigures process) {
         if (process.cpuNs() != ProcessFigures.UNKNOWN) {
-            bare("process_cpu_seconds_total", COUNTER, "CPU time used by this process.");
+            bare("process_cpu_seconds_total", COUNTER, "CPU time used.");
             sample(process.cpuNs() / NS_PER_SECOND);
         }
         bareKnown("process_resident_memory_bytes", "Resident memory.", process.residentBytes());
         bareKnown("process_open_fds", "Open file descriptors.", process.openFiles());
         bareKnown("process_max_fds", "Limit on open file descriptors.", process.maxFiles());
-        bare("process_start_time_seconds", GAUGE, "Unix time of this process's start.");
+        bare("process_start_time_seconds", GAUGE, "Unix time of the start.");
         sample(process.startTimeMs() / MS_PER_SECOND);
-        bare("jvm_gc_collection_seconds", "summary", "Time spent in garbage collection.");
+        bare("jvm_gc_collection_seconds", "summary", "Garbage collection time.");
         for (final ProcessFigures.Collector collector : process.collectors()) {
             final String label = "{gc=\"" + escaped(collector.name()) + "\"} ";
             text.append(name)

@@ -43,6 +43,7 @@ class MetricsTextTest {
         assertEquals("3", samples.get("quorumlog_members"));
         assertEquals("2", samples.get("quorumlog_level"));
         assertEquals("51", samples.get("quorumlog_first_index"));
+        assertEquals("41", samples.get("quorumlog_first_plain_index"));
         assertEquals("2", samples.get("quorumlog_members_connected"));
         assertEquals("1", samples.get("quorumlog_peer_connected{peer=\"2\"}"));
         assertEquals("0", samples.get("quorumlog_peer_connected{peer=\"3\"}"));
@@ -234,7 +235,7 @@ class MetricsTextTest {
                 "",
                 new NodeStatus.ClusterLevel(2, 1, 2, 2),
                 51,
-                51,
+                41,
                 110,
                 109,
                 108,
