@@ -12,8 +12,6 @@ export function showHeldSpace(members) {
     $('space-note').hidden = !command;
     if (command && leader?.answers) {
         const size = `${whole.format(Math.round(leader.reclaimableBytes / MB))} MB`;
-        const deletesEntries = /TRIM \d+\b(?! KEEP)/.test(command) && leader.lastClient >= leader.firstPlain;
-        const loss = deletesEntries ? ', and deletes the plain entries' : '';
-        put($('space-note'), `${size} of deleted data is not being reclaimed. ${command} releases the space${loss}.`);
+        put($('space-note'), `${size} of deleted data is not being reclaimed. ${command} releases the space.`);
     }
 }
