@@ -34,9 +34,9 @@ class EraseIT {
                 .expect(0, "");
         try (RespClient client = cluster.client(other)) {
             assertEquals(1L, client.call("XDEL", "s", client.call("XADD", "s", "*", "card", SECRET)));
+            ToolRun.client(cluster, "", "trim", Long.toString(cluster.append(SECRET) + 1))
+                    .expect(0, "");
             final long plain = cluster.append("plain");
-            ToolRun.client(cluster, "", "erase", "--yes").expect(1, "send TRIM " + (plain + 1));
-            ToolRun.client(cluster, "", "trim", Long.toString(plain + 1)).expect(0, "");
             ToolRun.client(cluster, "", "erase").expect(1, "to confirm without a terminal, add --yes");
             cluster.kill(6 - leader - other);
             ToolRun.client(cluster, "", "erase", "--yes").expect(1, "start it, or remove it");
@@ -63,6 +63,8 @@ class EraseIT {
             Files.delete(damaged);
             erase().expect(0, "not erased: backups, the disks of removed members");
             assertEquals(MESSAGES + added, client.call("XLEN", "s"));
+            ToolRun.client(cluster, "", "read", "0").expect(0, plain + "\tplain\n");
+            ToolRun.client(cluster, "", "read", "0", "all").expect(1, "to get what is left of it, read from ");
         }
     }
 
