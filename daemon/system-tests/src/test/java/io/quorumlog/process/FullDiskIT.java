@@ -1,12 +1,16 @@
 package io.quorumlog.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.ServerErrorException;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.NodeProcess;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,17 +48,17 @@ final class FullDiskIT {
             load.surge(full -> {
                 full.awaitMore(20);
                 disk.fill();
-                endsForWantOfRoom(victim);
+                ProcessCluster.untilTrue(
+                        "the warning", () -> cluster.node(victim).output().contains("this member's disk is full"));
                 full.awaitMore(20);
                 assertNotEquals(victim, cluster.awaitLeader());
-
-                cluster.start(victim);
-                endsForWantOfRoom(victim);
             });
+            assertEquals(0, cluster.terminate(victim));
+            cluster.start(victim);
+            cluster.awaitCommit(victim, 1);
             load.awaitMore(20);
 
             disk.free();
-            cluster.start(victim);
             load.awaitMore(20);
         }
         load.check(cluster.awaitEqualLogs());
@@ -63,31 +67,28 @@ final class FullDiskIT {
 
     @Test
     @Tag("core")
-    void whereAllDisksAreFullNothingIsAcknowledgedAndNothingLost() {
-        cluster.withShortElectionTimeout();
+    void whereAllDisksAreFullAppendsAreRefusedAndNothingIsLost() {
         for (int id = 1; id <= 3; id++) {
             cluster.mountDisk(id, TestDisk.Kind.TMPFS, DISK_MIB);
         }
         cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, CLIENTS, PADDING_BYTES);
-        try (load) {
+        final AppendLoad load = AppendLoad.paced(cluster, CLIENTS);
+        try (load;
+                QuorumLogClient client = QuorumLogClient.connect(cluster.servers())) {
             load.awaitMore(20);
             for (int id = 1; id <= 3; id++) {
                 cluster.disk(id).fill();
             }
-            // Without a majority nothing grows any more: the last one has no reason to stop.
-            ProcessCluster.untilTrue("two of the three to stop", () -> running() <= 1);
+            ProcessCluster.untilTrue("an OOM error", () -> refusal(client).startsWith("OOM"));
             for (int id = 1; id <= 3; id++) {
-                if (!cluster.node(id).isAlive()) {
-                    endsForWantOfRoom(id);
+                try (RespClient reader = cluster.client(id)) {
+                    assertEquals(1, ((List<?>) reader.call("READ", 0, "COUNT", 1)).size());
                 }
+            }
+            for (int id = 1; id <= 3; id++) {
                 cluster.disk(id).free();
             }
-            for (int id = 1; id <= 3; id++) {
-                if (!cluster.node(id).isAlive()) {
-                    cluster.start(id);
-                }
-            }
+            ProcessCluster.untilTrue("an append", () -> refusal(client).isEmpty());
             load.awaitMore(20);
         }
         load.check(cluster.awaitEqualLogs());
@@ -118,25 +119,13 @@ final class FullDiskIT {
         }
     }
 
-    private int running() {
-        int running = 0;
-        for (int id = 1; id <= 3; id++) {
-            running += cluster.node(id).isAlive() ? 1 : 0;
+    /** The error with which the cluster refuses an exactly-once append; empty if it accepts it. */
+    private static String refusal(final QuorumLogClient client) {
+        try {
+            client.append(UUID.randomUUID().toString().getBytes(UTF_8));
+            return "";
+        } catch (final ServerErrorException e) {
+            return String.valueOf(e.getMessage());
         }
-        return running;
-    }
-
-    /** One line, which names the directory and what is free, and status 1. */
-    private void endsForWantOfRoom(final int id) {
-        final NodeProcess node = cluster.node(id);
-        assertEquals(1, node.awaitExit(), node::output);
-        final List<String> lines = node.endLines();
-        assertEquals(1, lines.size(), node::output);
-        assertTrue(
-                lines.get(0)
-                        .matches("\\S+Z ERROR data directory " + cluster.dataDir(id)
-                                + ": the log needs \\d+ more bytes, but the disk has \\d+ free; .*"),
-                lines.get(0));
-        node.forgetOutput();
     }
 }

@@ -138,23 +138,14 @@ final class RetentionSettingsIT {
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.EXT4, 320));
         cluster.startAll();
         final String payload = "x".repeat(500_000);
-        for (int restarts = 0; restarts < 3; restarts++) {
-            untilTrue("the disks to fill", () -> {
-                final int leader = cluster.leader();
-                if (leader != 0) {
-                    try (RespClient client = cluster.client(leader).timeoutMs(2_000)) {
-                        IntStream.range(0, 20).forEach(i -> client.call("APPEND", payload));
-                    }
-                }
-                return IntStream.rangeClosed(1, 3)
-                                .filter(id -> cluster.node(id).isAlive())
-                                .count()
-                        <= 1;
-            });
-            IntStream.rangeClosed(1, 3)
-                    .filter(id -> !cluster.node(id).isAlive())
-                    .forEach(cluster::start);
-        }
+        untilTrue("the disks to fill", () -> {
+            try (RespClient client = cluster.client(cluster.awaitLeader())) {
+                return IntStream.range(0, 20)
+                        .mapToObj(i -> client.call("APPEND", payload))
+                        .anyMatch(reply -> reply instanceof RespClient.Failure failure
+                                && failure.message().startsWith("OOM"));
+            }
+        });
         IntStream.rangeClosed(1, 3).forEach(cluster::kill);
         cluster.disk(1).fill(); // as the node's own log file might
 

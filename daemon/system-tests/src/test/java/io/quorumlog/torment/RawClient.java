@@ -171,6 +171,8 @@ final class RawClient implements Runnable {
             member = anyMember();
             mustLeave = true;
             sleepMs(10);
+        } else if (operation.isAppend() && message.startsWith("OOM a member's disk")) {
+            operation.refused(nowNs, message);
         } else if (operation.isAppend() && message.startsWith("UNCERTAIN ")) {
             operation.uncertain(nowNs, message);
         } else if (operation.kind() == Kind.APPENDIF && message.startsWith("CONFLICT last is ")) {
