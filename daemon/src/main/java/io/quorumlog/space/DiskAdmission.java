@@ -1,9 +1,7 @@
 package io.quorumlog.space;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.stream.cleaner.LogSamples;
 import java.util.Objects;
@@ -11,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes writes wait or fail while the disks are full, and tells users how to get the space back. */
+/** Makes writes wait or fail while the disks are full, and warns before that. */
 final class DiskAdmission {
     /** How long a write waits for space. That is long enough to notice a deletion and to release files. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);
@@ -25,11 +23,7 @@ final class DiskAdmission {
     private final CleaningPolicy cleaning;
     private final MemberCapacity capacity;
     private final Consumer<String> warnings;
-    private final DiskWait disk;
-
-    // The last advice, which is used while the next one waits for the disk.
-    private String knownCommand = "";
-    private boolean hasPlain;
+    private final ReclaimAdvice advice;
 
     private long allHadRoomNs;
     private long majorityHadRoomNs;
@@ -49,7 +43,7 @@ final class DiskAdmission {
             final Consumer<String> warnings,
             final long nowNs) {
         this.log = log;
-        disk = new DiskWait(log.reader().reads());
+        advice = new ReclaimAdvice(log, samples, cleaning, capacity);
         this.samples = samples;
         this.cleaning = cleaning;
         this.capacity = capacity;
@@ -73,13 +67,13 @@ final class DiskAdmission {
         }
         final Capacity low = capacity.lowMember();
         if (low != null) {
-            command(); // Find the command now, so that the first error can name it.
+            advice.command(); // Find the command now, so that the first error can name it.
         }
-        if (low != null && nowNs >= nextWarningNs && isSpaceHeld()) {
+        if (low != null && nowNs >= nextWarningNs && advice.isSpaceHeld()) {
             nextWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept("the disk of member " + low.member + " is running low, and " + samples.garbageBytes()
                     + " bytes of the log are reclaimable: "
-                    + Objects.requireNonNullElseGet(capacity.repairAdvice(), this::advice));
+                    + Objects.requireNonNullElseGet(capacity.repairAdvice(), advice::forGarbage));
         }
     }
 
@@ -127,28 +121,7 @@ final class DiskAdmission {
         final String repair = capacity.repairAdvice();
         return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
                 + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
-                + (repair != null ? repair : deletionAdvice(bytes - capacity.room(use)));
-    }
-
-    private String deletionAdvice(final long lackedBytes) {
-        if (!capacity.hasStreams()) {
-            return plainAdvice(lackedBytes);
-        }
-        final String advice = advice();
-        return isSpaceHeld() && !needsForcedCleaning()
-                ? advice
-                : "free some space, or remove old messages with XTRIM or DEL"
-                        + (advice.isEmpty() ? "" : ", and then " + advice);
-    }
-
-    /** Names the lowest index that frees enough, because a TRIM deletes plain entries for good. */
-    private String plainAdvice(final long lackedBytes) {
-        final long end = log.trimming().firstIndexWithin(log.bytes() - lackedBytes - capacity.fileBytes());
-        final long freedBytes = log.offsets().near(end) - log.offsets().start();
-        final boolean helps = end > log.nextFirstIndex() && freedBytes >= lackedBytes;
-        return "free some space"
-                + (helps ? ", or send TRIM " + end + ", which deletes the plain entries below that index" : "")
-                + ". To have the oldest plain entries deleted in time, set or lower retain-bytes or retain-ms";
+                + (repair != null ? repair : advice.forRefusal(bytes - capacity.room(use)));
     }
 
     /**
@@ -166,62 +139,8 @@ final class DiskAdmission {
                 log.compaction().toString(),
                 log.bytes() - garbage,
                 garbage,
-                isSpaceHeld() ? command() : "",
+                advice.harmlessCommand(),
                 backupAgeMs,
                 gathering);
-    }
-
-    /** The index beyond the trim point up to which cleaning would be worthwhile; 0 if there is none. */
-    private long worthwhileEnd() {
-        final long end = Math.max(cleaning.bestEnd(Long.MAX_VALUE, true), cleaning.endForFullFollower());
-        return end > log.nextFirstIndex() ? end : 0;
-    }
-
-    /** Whether only copying a log that is mostly live would let writes resume. Only a TRIM forces that. */
-    private boolean needsForcedCleaning() {
-        final long room = capacity.room(DiskUse.MESSAGES);
-        return room < 0
-                && cleaning.couldFree(capacity.fileBytes() - room)
-                && cleaning.bestEnd(Long.MAX_VALUE, true) == 0;
-    }
-
-    private boolean isSpaceHeld() {
-        return needsForcedCleaning()
-                || (worthwhileEnd() > 0
-                        && (samples.garbageBytes() >= capacity.fileBytes() || cleaning.endForFullFollower() > 0)
-                        && !command().isEmpty());
-    }
-
-    /** The index up to which the advised command should trim. While no cleaning is worthwhile yet, it covers the whole log. */
-    private long advisedEnd() {
-        final long end = worthwhileEnd();
-        return end > 0 ? end : log.commitWatermark() + 1;
-    }
-
-    /** The command that would release the space; empty if none is needed. */
-    private String command() {
-        disk.run(() -> knownCommand = findCommand());
-        return knownCommand;
-    }
-
-    private String findCommand() {
-        final long end = advisedEnd();
-        hasPlain = cleaning.firstPlain() < end;
-        final boolean isOff = log.compaction() == Compaction.OFF;
-        if (needsForcedCleaning() || (isOff && hasPlain)) {
-            return "TRIM " + end;
-        }
-        return isOff ? "COMPACTION auto" : hasPlain ? "TRIM " + (log.lastClientIndexAtMost(end - 1) + 1) : "";
-    }
-
-    /** The advice to send the {@link #command}, with its side effects; empty if no command is needed. */
-    private String advice() {
-        final String command = command();
-        if (command.isEmpty()) {
-            return "";
-        }
-        return "send " + command + " to release the space; that "
-                + (hasPlain ? "deletes the plain entries below that index, and " : "")
-                + "shortens the history of READ ... ALL";
     }
 }

@@ -62,6 +62,7 @@ final class Retention {
             final MemberCapacity capacity,
             final CarriedEntries carried,
             final LongSupplier copiedBytes,
+            final LongSupplier messageBytes,
             final LongSupplier heldForBackup,
             final long nowNs) {
         this.host = host;
@@ -72,7 +73,7 @@ final class Retention {
         this.capacity = capacity;
         this.carried = carried;
         this.heldForBackup = heldForBackup;
-        sizes = new SizeRetention(host, log, this, capacity, copiedBytes, nowNs);
+        sizes = new SizeRetention(host, log, this, capacity, copiedBytes, messageBytes, nowNs);
         expiry = new Expiry(log, carried, nowNs);
         startedNs = nowNs;
         nextCheckNs = nowNs + EVERY_NS;

@@ -76,8 +76,9 @@ final class RetentionWarnings {
                     + " deleted together before a disk fills");
         }
         if (trimmedFiles.waitsForStreams(nowNs)) {
-            warnings.add("trimmed files have stayed on disk for a minute, because they hold live messages of streams."
-                    + " Remove old messages with XTRIM, DEL or EXPIRE, or raise the retention limit");
+            warnings.add(
+                    "trimmed files have stayed on disk for a minute, because they hold live messages of streams."
+                            + " Raise the retention limit, or use XTRIM, DEL or EXPIRE, which delete messages, including unfinished jobs");
         }
         warnings.stream().filter(text -> !logged.contains(text)).forEach(host::onWarning);
         if (isUnreachable()) {

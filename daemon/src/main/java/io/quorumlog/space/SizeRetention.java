@@ -18,8 +18,7 @@ import java.util.function.LongSupplier;
  */
 final class SizeRetention {
     /**
-     * If a nearly full disk has less free space than this, a log that exceeds {@code retain-bytes} is trimmed even if
-     * that deletes entries within the limit.
+     * If a nearly full disk has less free space than this, a member whose log exceeds {@code retain-bytes} asks for space.
      */
     private static final long LAST_MOMENT_BYTES = 128L << 20;
     /** Two trims that are at most this far apart are attributed to the same load. */
@@ -28,6 +27,8 @@ final class SizeRetention {
     private static final long SOON_NS = TimeUnit.SECONDS.toNanos(1);
     /** How long the members get to report the space that a trim has freed. */
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** In a plain log, messages and their copies take at most this fraction. */
+    private static final int PLAIN_LOG_SHARE = 10;
 
     private final SpaceHost host;
     private final ReplicaLog log;
@@ -35,18 +36,20 @@ final class SizeRetention {
     private final Retention retention;
     private final MemberCapacity capacity;
     private final LongSupplier copiedBytes;
+    private final LongSupplier messageBytes;
     private boolean isTooSmall;
     private long stoppedSinceNs;
     private long stepNs;
     private int newestFileAtStep;
 
-    /** Creates the rules of one member. {@code copiedBytes} is what the cleaner has written to the untrimmed log. */
+    /** Creates the rules of one member. The suppliers return the estimates of the same names in {@code LogSamples}. */
     SizeRetention(
             final SpaceHost host,
             final ReplicaLog log,
             final Retention retention,
             final MemberCapacity capacity,
             final LongSupplier copiedBytes,
+            final LongSupplier messageBytes,
             final long nowNs) {
         this.host = host;
         this.log = log;
@@ -54,6 +57,7 @@ final class SizeRetention {
         this.retention = retention;
         this.capacity = capacity;
         this.copiedBytes = copiedBytes;
+        this.messageBytes = messageBytes;
         stoppedSinceNs = nowNs;
         stepNs = nowNs - ONE_LOAD_NS;
     }
@@ -109,7 +113,7 @@ final class SizeRetention {
         final long limit = retention.limits().bytes();
         if (limit > 0) {
             long first = log.trimming().firstIndexWithin(limit);
-            if (retention.isNew(raft, first) && log.lastClientIndex() >= log.nextFirstIndex()) {
+            if (retention.isNew(raft, first) && hasPlainEntries()) {
                 first = log.trimming().firstIndexWithin(limit + copiedBytes.getAsLong());
             }
             if (retention.isNew(raft, first)) {
@@ -132,8 +136,9 @@ final class SizeRetention {
                 limits.bytes() > 0 ? capacity.requester(report -> report.overSizeLimitAt, isOverSizeLimit(limits)) : 0;
         if (lowOnSpace != 0) {
             trimIfNew(raft, step(nowNs), TrimCause.RETAIN_FREE_BYTES, lowOnSpace);
-        } else if (overLimit != 0 && !mayDisplacePlainEntries()) {
-            trimOneFile(raft, overLimit);
+        } else if (overLimit != 0 && !(hasPlainEntries() && log.mayHaveMessagesOrCopies())) {
+            trimOneFile(
+                    raft, overLimit); // The member counts the copies too, so they must have no plain entry to displace.
         } else if (!isFullOfPlainEntries(limits.bytes())) {
             stoppedSinceNs = nowNs;
         } else if (nowNs - stoppedSinceNs >= SETTLE_NS) {
@@ -142,9 +147,14 @@ final class SizeRetention {
         }
     }
 
-    /** Whether the log has plain entries, and may exceed its limit only because of the cleaner's copies. */
-    private boolean mayDisplacePlainEntries() {
-        return log.mayHaveMessagesOrCopies() && log.lastClientIndex() >= log.nextFirstIndex();
+    /** Whether any plain entry is not deleted, including the carried ones. */
+    private boolean hasPlainEntries() {
+        return log.lastClientIndex() >= Math.max(1, log.nextPlainTrimPoint());
+    }
+
+    /** Whether streams take so little of the log that a full disk is not their doing. */
+    private boolean isPlainLog() {
+        return messageBytes.getAsLong() <= log.bytes() / PLAIN_LOG_SHARE;
     }
 
     /**
@@ -155,7 +165,7 @@ final class SizeRetention {
         if (limit == 0
                 || capacity.room(DiskUse.DELIVERIES) >= 0
                 || capacity.successorForAppends() != 0
-                || log.mayHaveMessagesOrCopies()) {
+                || !isPlainLog()) {
             return false;
         }
         final Capacity full = capacity.limiting(DiskUse.DELIVERIES);

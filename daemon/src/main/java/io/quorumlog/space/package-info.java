@@ -3,7 +3,8 @@
  * {@link io.quorumlog.space.SpaceHost}.
  *
  * <p>{@code MemberCapacity} knows how full the members' disks are. From that, {@code CleaningPolicy} decides what to
- * compact, and {@code DiskAdmission} decides which writes wait or fail. {@code Retention} decides what a leader trims,
+ * compact, {@code DiskAdmission} decides which writes wait or fail, and {@code ReclaimAdvice} says how to get space back.
+ * {@code Retention} decides what a leader trims,
  * from {@code Expiry} and {@code SizeRetention}, and {@code TrimmedFiles} deletes a member's files.
  */
 @NullMarked

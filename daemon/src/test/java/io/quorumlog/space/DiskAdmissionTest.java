@@ -95,28 +95,6 @@ class DiskAdmissionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"off,false,COMPACTION auto", "off,true,TRIM \\d+", "auto,true,TRIM \\d+", "on,true,TRIM \\d+"})
-    @Tag("slow")
-    void warningStatusAndErrorNameACommandThatReleasesTheSpace(
-            final String mode, final boolean hasPlainEntry, final String command) {
-        start(mode, 512, 512, 512);
-        write(hasPlainEntry ? 1 : 0, "APPEND plain");
-        while (leader.disk.freeBytes() > leader.disk.size / 4) {
-            write(1, CAPPED);
-        }
-        find("WARN the disk of member . is running low.* send (" + command + ") to", leader.environment.notices());
-
-        final String named = find("send (" + command + ") to", untilRefused(i -> CAPPED));
-        assertEquals(named, find(" reclaim_with:(\\w+ \\w+) ", leader.ask("STATUS")));
-        assertEquals(hasPlainEntry, leader.ask("READ 0").contains("plain"));
-
-        write(1, named);
-        cluster.run(RECLAIM_MS);
-        write(200, CAPPED);
-        assertAllServe("XRANGE capped - +");
-    }
-
-    @ParameterizedTest
     @CsvSource({"auto,DEL backlog", "auto,XTRIM backlog MAXLEN 50", "auto,FLUSHALL", "off,DEL backlog"})
     @Tag("slow")
     void writesStopInStagesAndADeletionResumesThem(final String mode, final String deletion) {
@@ -135,7 +113,7 @@ class DiskAdmissionTest {
 
         write(1, deletion);
         if (mode.equals("off")) {
-            write(1, find("XTRIM or DEL, and then send (.*) to release", error));
+            write(1, find("including unfinished jobs. Then send (.*) to release", error));
         }
         cluster.run(RECLAIM_MS);
         write(100, BACKLOG);

@@ -71,7 +71,7 @@ final class PlainFullDiskTest {
             assertFalse(each.disk.isUsingReserve());
             find("(vvv)", each.ask("READ 0 COUNT 1"));
         }
-        final long end = Long.parseLong(find("send TRIM (\\d+), which deletes the plain entries", error));
+        final long end = Long.parseLong(find("send TRIM (\\d+) to .* deletes the plain entries", error));
         assertTrue(end < leader.log.lastIndex() / 5, "it keeps most entries: " + error);
         assertEquals(":" + end, leader.ask("TRIM " + end));
         append(5);

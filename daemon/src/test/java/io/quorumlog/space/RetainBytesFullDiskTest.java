@@ -42,6 +42,30 @@ final class RetainBytesFullDiskTest {
         assertRefusedAndFirstEntryKept(leader);
     }
 
+    @Test
+    void copiesDisplaceNoCarriedEntry() {
+        final Member leader = restartAll(100);
+        leader.ask("APPEND first");
+        write(leader, "XADD s * f", 40);
+        leader.ask("TRIM " + (leader.log.lastIndex() + 1) + " KEEP");
+        cluster.run(10_000);
+
+        write(leader, "XADD s * f", 30);
+
+        assertTrue(leader.log.firstIndex() > 40 && leader.log.bytes() > 100 << 10);
+        assertTrue(leader.ask("READ 0 COUNT 1").endsWith("first"));
+    }
+
+    @Test
+    void smallStreamDoesNotKeepPlainEntriesFromBeingTrimmed() {
+        final Member leader = restartAll(480);
+        write(leader, "XADD s * f", 1);
+
+        write(leader, "APPEND", 300);
+
+        assertEquals(":1", leader.ask("XLEN s"));
+    }
+
     private static void assertRefusedAndFirstEntryKept(final Member leader) {
         final String entry = leader.ask("READ 0 COUNT 1");
         assertTrue(entry.endsWith("first"), entry);

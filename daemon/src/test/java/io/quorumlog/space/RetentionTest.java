@@ -127,6 +127,7 @@ class RetentionTest {
                 capacity,
                 carried,
                 () -> 0,
+                () -> 0,
                 () -> BackupHold.NONE,
                 nowNs);
 

@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
@@ -12,7 +13,7 @@ import java.util.stream.LongStream;
 /** Fills finite disks with a backlog and a capped stream, and reacts to OOM errors as their text advises. */
 final class SimProducer {
     private static final String BACKLOG = "backlog";
-    private static final Pattern ADVICE = Pattern.compile("send (TRIM \\d+|COMPACTION \\w+) to release");
+    private static final Pattern ADVICE = Pattern.compile("send (TRIM \\d+(?: KEEP)?|COMPACTION \\w+) to release");
     private static final int PADDING_BYTES = 1_500;
 
     /** What the smallest disk surely has beside the third that it must accept, its reserve, and the room for cleaning. */
@@ -117,7 +118,7 @@ final class SimProducer {
             check(simulation.queue().nowNs() < deadlineNs, "a follower stays full");
             final SimNode leader = simulation.leader();
             if (command.isEmpty() && leader != null) {
-                command = leader.reclaimCommand();
+                command = reclaimCommand(leader);
                 sendUnlessEmpty(command);
             }
             simulation.pass(RETRY_NS);
@@ -126,13 +127,22 @@ final class SimProducer {
 
     /** Sends the command that the leader's STATUS names, and returns whether there is one. The leader may be null. */
     boolean reclaim(final SimNode leader) {
-        final String command = leader == null ? "" : leader.reclaimCommand();
+        final String command = leader == null ? "" : reclaimCommand(leader);
         if (command.isEmpty()) {
             return false;
         }
         client.connectTo(leader);
         sendUnlessEmpty(command);
         return true;
+    }
+
+    /** STATUS names no command that deletes plain entries. Where they can't all be carried, the leader's warning advises a TRIM. */
+    private String reclaimCommand(final SimNode leader) {
+        final String command = leader.reclaimCommand();
+        final boolean mayBlock = leader.log().level() < Level.PLAIN_RUNS || simulation.plan().disks.hasRetention();
+        return command.isEmpty() && mayBlock && plainBytes() > 0
+                ? "TRIM " + (leader.log().commitWatermark() + 1)
+                : command;
     }
 
     private void sendUnlessEmpty(final String command) {

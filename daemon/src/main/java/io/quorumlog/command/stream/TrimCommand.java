@@ -45,7 +45,10 @@ public final class TrimCommand implements Handler {
         final String diskError = call.diskError(DiskUse.UPDATES);
         final boolean isSmall = excess > 0 && 2 * excess < streams.row().length();
         if (diskError != null && removal != null && !removal.isPlainTrim()) {
-            return result.error(CommandError.limit(diskError + "; until then, use XTRIM without DELREF or ACKED"));
+            return result.error(
+                    CommandError.limit(
+                            diskError
+                                    + "; until then, XTRIM works only without DELREF or ACKED, and so deletes unacknowledged messages too"));
         }
         if (diskError != null && isSmall && smallTrims == SMALL_TRIMS) {
             return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));

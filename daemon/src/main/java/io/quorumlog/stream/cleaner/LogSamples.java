@@ -24,6 +24,7 @@ import io.quorumlog.table.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -286,11 +287,20 @@ public final class LogSamples {
 
     /** An upper estimate of what the cleaner has written to the untrimmed log. The part without samples counts too. */
     public long copiedBytes() {
+        return upperBytes(RecordKind::isCopy, log.nextFirstIndex());
+    }
+
+    /** An upper estimate of the messages and copies in the files, live or not. */
+    public long messageBytes() {
+        return upperBytes(RecordKind::holdsMessages, log.baseIndex() + 1);
+    }
+
+    private long upperBytes(final Predicate<Byte> isCounted, final long fromIndex) {
         long bytes = 0;
         int count = 0;
         for (int i = 0; i < samples.size(); i++) {
             final Sample sample = samples.get(i);
-            if (RecordKind.isCopy(sample.kind) && sample.index >= log.nextFirstIndex()) {
+            if (isCounted.test(sample.kind) && sample.index >= fromIndex) {
                 bytes += sample.bytes;
                 count++;
             }

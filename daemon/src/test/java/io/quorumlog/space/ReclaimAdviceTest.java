@@ -1,0 +1,143 @@
+package io.quorumlog.space;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.Retained;
+import io.quorumlog.replica.ScriptedCluster;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each command that is advised on a full disk releases the space, and deletes no more than the advice says. */
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // Each test builds its own cluster.
+final class ReclaimAdviceTest {
+    private static final String MESSAGE = " * f " + "v".repeat(2000);
+    private static final String CAPPED = "XADD capped MAXLEN 5" + MESSAGE;
+    private static final String BACKLOG = "XADD backlog" + MESSAGE;
+
+    private ScriptedCluster cluster;
+    private Member leader;
+
+    private void start(final int level, final String mode, final Retained retention) {
+        cluster = ScriptedCluster.atLevel(3, level);
+        for (final Member each : cluster.members) {
+            cluster.cutOff(each);
+            each.disk.size = 512 << 10;
+            each.retention = retention;
+            each.limits = new TableLimits(4096, 4096, 16, 100, 100)
+                    .withTableBytes(each.limits.tableBytes())
+                    .withCarrying(4096, 600_000);
+            each.restart();
+        }
+        cluster.connect(cluster.members);
+        leader = cluster.awaitAllFollow();
+        assertEquals(level, leader.log.level());
+        assertEquals("+OK", leader.ask("COMPACTION " + mode));
+    }
+
+    private void write(final int times, final String request) {
+        for (int i = 0; i < times; i++) {
+            final String reply = leader.ask(request);
+            assertFalse(reply.startsWith("-"), reply);
+            cluster.run(10);
+        }
+    }
+
+    private String untilRefused(final IntFunction<String> request) {
+        for (int i = 0; i < 1000; i++) {
+            final String reply = leader.ask(request.apply(i));
+            if (reply.startsWith("-")) {
+                return find("^(-OOM.*)", reply);
+            }
+        }
+        throw new AssertionError("never refused");
+    }
+
+    private static String find(final String regex, final Object text) {
+        final Matcher matcher = Pattern.compile(regex).matcher(text.toString());
+        assertTrue(matcher.find(), text::toString);
+        return matcher.group(1);
+    }
+
+    private void follow(final String error, final String command, final boolean deletesPlain) {
+        final String effect = deletesPlain ? "deletes the plain entries" : "keeps all messages and plain entries";
+        final String named = find("send (" + command + ") to release the space; that " + effect, error);
+        assertEquals(deletesPlain ? "" : named, find(" reclaim_with:([^:]*) \\w+:", leader.ask("STATUS")));
+        final String live = leader.ask("READ 0", "XRANGE backlog - +");
+
+        write(1, named);
+        cluster.run(10_000);
+
+        assertEquals(!deletesPlain, live.equals(leader.ask("READ 0", "XRANGE backlog - +")));
+        write(1, CAPPED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "12, off, false, COMPACTION auto",
+        "12, off, true, TRIM \\d+",
+        "12, auto, true, TRIM \\d+",
+        "12, on, true, TRIM \\d+",
+        "13, off, false, COMPACTION auto",
+        "13, off, true, COMPACTION auto"
+    })
+    void warningAndErrorNameACommandThatReleasesTheGarbage(
+            final int level, final String mode, final boolean hasPlainEntry, final String command) {
+        start(level, mode, Retained.ALL);
+        write(hasPlainEntry ? 1 : 0, "APPEND plain");
+        while (leader.disk.freeBytes() > leader.disk.size / 4) {
+            write(1, CAPPED);
+        }
+        find("WARN the disk of member . is running low.* send (" + command + ") to", leader.environment.notices());
+
+        final String error = untilRefused(i -> CAPPED);
+
+        final boolean deletesPlain = hasPlainEntry && level < Level.PLAIN_RUNS;
+        assertEquals(deletesPlain, error.contains("To keep those entries, raise the cluster to feature level 13"));
+        follow(error, command, deletesPlain);
+        write(100, CAPPED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, false, TRIM \\d+, false", "12, true, TRIM \\d+, true", "13, true, TRIM \\d+ KEEP, false"})
+    void cleaningOfAMostlyLiveLogIsForced(
+            final int level, final boolean hasPlainEntry, final String command, final boolean deletesPlain) {
+        start(level, "auto", Retained.ALL);
+        write(hasPlainEntry ? 1 : 0, "APPEND plain");
+
+        final String error = untilRefused(i -> i % 7 == 6 ? "XADD capped MAXLEN 1" + MESSAGE : BACKLOG);
+
+        find("(XTRIM and DEL delete messages, including unfinished jobs)", error);
+        follow(error, command, deletesPlain);
+    }
+
+    @Test
+    void trimIsAdvisedWithItsLossIfRetentionForbidsCarryingMore() {
+        start(Level.NEWEST, "auto", new Retained(4 << 20, 0, 0));
+        write(30, "APPEND " + "p".repeat(2000));
+
+        follow(untilRefused(i -> CAPPED), "TRIM \\d+", true);
+    }
+
+    @Test
+    void logOfMostlyPlainEntriesGetsTheAdviceForThose() {
+        start(Level.NEWEST, "auto", Retained.ALL);
+        write(1, BACKLOG);
+
+        final String error = untilRefused(i -> "APPEND " + "p".repeat(2000));
+
+        assertFalse(error.contains("XTRIM"), error);
+        write(1, find("send (TRIM \\d+) to release the space; that deletes the plain entries", error));
+        write(1, "APPEND plain");
+    }
+}
