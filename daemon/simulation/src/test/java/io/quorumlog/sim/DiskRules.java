@@ -4,12 +4,16 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.CommittedLog;
 import io.quorumlog.sim.invariant.ObservedMember;
 import io.quorumlog.state.Compaction;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** The safety rules of runs with finite disks. Without a retention setting, only commands and compaction trim. */
 final class DiskRules {
+    private static final int FILES_PER_DISK = 32;
+
     private final Simulation simulation;
     private boolean mayCompact;
     /** The highest index of any TRIM command so far. */
@@ -54,6 +58,7 @@ final class DiskRules {
         }
         final boolean isRequested = simulation.plainTrims().isCarryingRequested(lastCarried);
         simulation.reached(isRequested ? Outcome.CARRIED_ON_REQUEST : Outcome.CARRIED_BY_COMPACTION);
+        checkCarriedBytes(leader, lastCarried);
         final long ageMs = run.timestampMs()
                 - simulation.invariants().member(leader.id()).entry(lastCarried).timestampMs();
         if (!isRequested
@@ -62,6 +67,26 @@ final class DiskRules {
             throw new BrokenInvariant(
                     "YoungEntriesStay",
                     "member " + leader.id() + " carries entry " + lastCarried + " after " + ageMs + " ms");
+        }
+    }
+
+    /** A trim by size deletes all carried entries at once, so only one file's worth may be carried. */
+    private void checkCarriedBytes(final SimNode leader, final long lastCarried) {
+        if (!simulation.plan().disks.hasRetention()) {
+            return;
+        }
+        final CommittedLog log = simulation.invariants().committed();
+        final long bytes = LongStream.range(leader.log().plainTrimPoint(), Math.min(lastCarried, log.lastIndex()))
+                .mapToObj(log::entry)
+                .filter(entry -> entry.kind() == RecordKind.CLIENT)
+                .mapToLong(entry -> LogRecord.HEADER_LENGTH + entry.payload().length)
+                .sum();
+        if (bytes
+                > DiskPlan.MAX_DISK_BYTES / FILES_PER_DISK
+                        + simulation.writerPlan().limits().runBytes()) {
+            throw new BrokenInvariant(
+                    "SizeLimitsCarrying",
+                    "member " + leader.id() + " carries " + bytes + " bytes despite retention by size");
         }
     }
 

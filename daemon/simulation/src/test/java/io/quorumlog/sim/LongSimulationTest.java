@@ -27,6 +27,8 @@ class LongSimulationTest {
             Outcome.TRACKED_SHARE_FULL, Mix.of(Feature.TRACKED_JOBS),
             Outcome.TRACKED_PREDECESSOR_CANCELED, Mix.of(Feature.TRACKED_JOBS),
             Outcome.TRACKED_ROWS_SWEPT, Mix.of(Feature.TRACKED_JOBS),
+            Outcome.CARRIED_BY_COMPACTION, Mix.of(Feature.CARRYING, Feature.FINITE_DISKS),
+            Outcome.CARRIED_ENTRY_AWAITED, Mix.of(Feature.CARRYING, Feature.DEFERRED_READS),
             Outcome.RESERVE_USED, Mix.of(Feature.FINITE_DISKS));
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */

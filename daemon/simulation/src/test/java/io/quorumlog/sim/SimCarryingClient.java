@@ -4,6 +4,7 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.sim.invariant.ClientPayload;
 import io.quorumlog.sim.invariant.ClientRequest;
 import io.quorumlog.sim.invariant.CommittedLog;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Appends plain entries between messages that soon become garbage, and sends the commands that carry or delete them. */
@@ -104,20 +105,26 @@ final class SimCarryingClient {
         final int choice = random.below(10);
         if (choice < 2 && deletes) {
             // It mostly ends among the carried entries.
-            send("TRIM "
-                    + random.between(
-                            committed.plainTrimmedBefore(last),
-                            random.percent(70) ? committed.trimmedBefore(last) : index));
+            final long most = random.percent(70) ? committed.trimmedBefore(last) : index;
+            trim(random.between(committed.plainTrimmedBefore(last), most));
         } else if (choice < 6) {
-            send("ERASE TRIM " + index);
+            send("ERASE TRIM " + index, reply -> {});
         } else {
-            send("TRIM " + index + " KEEP");
+            send("TRIM " + index + " KEEP", reply -> {});
         }
     }
 
-    private void send(final String command) {
+    private void trim(final long index) {
+        final ClientRequest request =
+                new ClientRequest(ClientRequest.Kind.TRIM, simulation.nextRequestNumber(), index, null, 0, 0);
+        simulation.invariants().onRequest(request);
+        send("TRIM " + index, reply -> simulation.invariants().onReply(request, reply));
+    }
+
+    private void send(final String command, final Consumer<Reply> onReply) {
         simulation.diskRules().onCommand(command);
         caller.send(command, RequestWording.words(command, null), reply -> {
+            onReply.accept(reply);
             if (reply instanceof Reply.Failure failure && !caller.redirect(failure) && !isExpected(failure)) {
                 throw new AssertionError(command + " is told " + failure.text());
             }
