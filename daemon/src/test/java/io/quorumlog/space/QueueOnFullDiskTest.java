@@ -162,6 +162,22 @@ class QueueOnFullDiskTest {
     }
 
     @Test
+    void postponedJobDoesNotKeepLaterOnes() {
+        leader.client.mayHoldFiles = true;
+        leader.ask(
+                "XGROUP POLICY jobs g REDELIVER 600000",
+                "XADD jobs 1 f postponed",
+                "XREADGROUP GROUP g c STREAMS jobs >",
+                "XNACK jobs g FAIL IDS 1 1 DELAY 86400000");
+        for (long bytes = 0; bytes < 3 * leader.disk.size; bytes += PAYLOAD.length()) {
+            assertFalse(awaitReply("XADD jobs *" + PAYLOAD).startsWith("-"), "after " + bytes + " bytes");
+            assertEquals(1, work());
+            cluster.run(20);
+        }
+        assertTrue(leader.ask("XRANGE jobs - + COUNT 1").endsWith("postponed"));
+    }
+
+    @Test
     void movesStopBeforeDeliveriesDo() {
         leader.ask("COMPACTION off");
         final int count = schedule(1);

@@ -13,10 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Once faults end, no message waits forever, acknowledged ones are trimmed, and XACK wakes a blocked worker. */
+/** Once faults end, no message waits forever, acknowledged ones are removed even after a pending one, and XACK wakes a blocked worker. */
 final class QueueLiveness {
     private static final String WOKEN = PREFIX + "woken";
+    private static final String HELD = PREFIX + "held";
     private static final int MAX_ROUNDS = 200;
+
+    /** The square of the largest fan-out that a run can have. */
+    private static final int LONG_GAP = 16;
 
     private final Simulation simulation;
     private final QueuesKeepTheirPromises rule;
@@ -50,8 +54,9 @@ final class QueueLiveness {
         GROUPS.forEach(this::drain);
         simulation.await(
                 "acknowledged messages are not trimmed", () -> rule.ids(QUEUE).size() <= KEPT);
+        finishJobsAfterAnUnfinishedOne();
         wakeWorker();
-        call("DEL " + QUEUE + " " + DEAD_LETTERS + " " + WOKEN);
+        call("DEL " + QUEUE + " " + DEAD_LETTERS + " " + WOKEN + " " + HELD);
         simulation.await("the rows of deleted streams stay", () -> !rule.hasSetting('a'));
         simulation.comeToRest();
     }
@@ -67,6 +72,16 @@ final class QueueLiveness {
             rule.onSent("XACK", group, ids);
             call("XACK " + QUEUE + " " + group + " 0 " + String.join(" ", ids));
         }
+    }
+
+    private void finishJobsAfterAnUnfinishedOne() {
+        call("XGROUP CREATE " + HELD + " w 0 MKSTREAM");
+        call("XCFGSET " + HELD + " TRIMACKED 0");
+        for (int id = 1; id <= 1 + LONG_GAP; id++) {
+            call("XADD " + HELD + " " + id + " 999 held" + id);
+            call("XREADGROUP GROUP w c " + (id == 1 ? "" : "NOACK ") + "STREAMS " + HELD + " >");
+        }
+        simulation.await("an unfinished job keeps later ones", () -> rule.ids(HELD).equals(List.of("1-0")));
     }
 
     private void wakeWorker() {

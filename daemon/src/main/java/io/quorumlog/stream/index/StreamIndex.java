@@ -156,7 +156,7 @@ public final class StreamIndex {
         return removed;
     }
 
-    private long appendAndCache(final Pointers list) {
+    long appendAndCache(final Pointers list) {
         final long index = appendNode(list);
         reader.onAppended(index, list);
         return index;

@@ -5,6 +5,7 @@ import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.CountLimit;
 import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.Removal;
+import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.WarningLimit;
 import io.quorumlog.stream.failure.NewFailures;
@@ -12,6 +13,7 @@ import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.RankRanges;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.BackgroundTask;
@@ -43,14 +45,14 @@ public final class PolicySweeper implements BackgroundTask {
     private static final int MAX_NAMED = 100;
 
     /** On a full disk, a trim must release much more than its own entry takes. */
-    private static final int MIN_TRIM_WHEN_FULL = 16;
+    static final int MIN_TRIM_WHEN_FULL = 16;
 
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NS_PER_STEP = TimeUnit.MICROSECONDS.toNanos(50);
     /** A count limit trims a stream at most once in this time. */
     private static final long TRIM_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
+    static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_AGE_WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final Raft raft;
@@ -166,7 +168,7 @@ public final class PolicySweeper implements BackgroundTask {
         final long acknowledged = limit.isOn() ? countAcknowledged(limit) : 0;
         // KEEPLAST is meant to delete messages that nobody has read, so it reports no loss.
         final UnreadMessages unread = acknowledged > 0 && limit.kind() == CountLimit.Kind.TRIMACKED
-                ? UnreadMessages.among(acknowledged, streams)
+                ? UnreadMessages.among(new RankRanges().add(streams.row().trimmed, streams.row().trimmed + acknowledged), streams)
                 : null;
         final long expired =
                 Math.max(maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0, acknowledged);
@@ -188,9 +190,16 @@ public final class PolicySweeper implements BackgroundTask {
     }
 
     private void trim(final long oldest, final @Nullable UnreadMessages unread) {
-        if (unread == null) {
-            streams.operations().trim(oldest);
-        } else if (unread.trim(oldest, streams) && unreadWarnings.allows(streams.row().number, passNs)) {
+        final StreamWriter writer = streams.writer();
+        if (!writer.reserveDeletion(writer.changeBytes() + (unread == null ? 0 : unread.effectBytes(streams)))) {
+            return;
+        }
+        writer.trim(oldest);
+        writer.store();
+        if (unread != null) {
+            unread.store(streams);
+        }
+        if (unread != null && unreadWarnings.allows(streams.row().number, passNs)) {
             warnings.accept(unread.warning(streams));
         }
     }

@@ -5,6 +5,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.SkippedRange;
+import io.quorumlog.stream.index.RankRanges;
 import io.quorumlog.stream.index.StreamTree;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param client who created or reset that group
  */
 record UnreadMessages(long count, UnsafeBuffer group, String client) {
-    /** Among this many of the oldest messages; null if there are none. */
-    static @Nullable UnreadMessages among(final long oldest, final Streams streams) {
+    /** Among the messages that it removes; null if there are none. */
+    static @Nullable UnreadMessages among(final RankRanges removed, final Streams streams) {
         final Groups groups = streams.groups();
         final StreamTree tree = streams.tree();
         long from = tree.first();
-        long to = from + oldest;
+        long to = tree.end();
         UnreadMessages found = null;
         for (boolean has = groups.first(); has; has = groups.next()) {
             final SkippedRange.Range range = groups.skipped().get();
@@ -30,31 +31,29 @@ record UnreadMessages(long count, UnsafeBuffer group, String client) {
             }
             from = Math.max(from, tree.rankAfter(range.after()));
             to = Math.min(to, tree.rankAfter(range.last()));
-            if (from >= to) {
+            final long skipped = removed.messagesIn(from, to);
+            if (skipped == 0) {
                 return null;
             }
-            if (found == null || to - from < found.count) {
-                found = new UnreadMessages(
-                        to - from, new UnsafeBuffer(groups.row().name()), range.client());
+            if (found == null || skipped < found.count) {
+                found = new UnreadMessages(skipped, new UnsafeBuffer(groups.row().name()), range.client());
             }
         }
         return found;
     }
 
-    /** Removes this many of the oldest messages, and counts the unread ones in the same batch. Returns false if Raft accepts nothing now. */
-    boolean trim(final long oldest, final Streams streams) {
+    /** An upper bound on the effects of {@link #store}. */
+    int effectBytes(final Streams streams) {
         streams.groups().select(group);
+        return streams.groups().writer().changeBytes(0);
+    }
+
+    /** Counts them, in the batch that removes them. */
+    void store(final Streams streams) {
         final GroupWriter writer = streams.groups().writer();
-        final int bytes = writer.changeBytes(0);
-        if (!streams.writer().reserveDeletion(streams.writer().changeBytes() + bytes)) {
-            return false;
-        }
-        streams.writer().trim(oldest);
-        streams.writer().store();
-        writer.useReserved(bytes);
+        writer.useReserved(effectBytes(streams));
         streams.groups().skipped().countAsUnread(count);
         writer.store();
-        return true;
     }
 
     String warning(final Streams streams) {

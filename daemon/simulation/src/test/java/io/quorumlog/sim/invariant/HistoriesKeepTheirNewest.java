@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** With the committed log as the witness: KEEPLAST removes neither one of the newest messages, nor one that a group has not finished. */
+/**
+ * With the committed log as the witness: KEEPLAST removes only a stream's oldest messages, and neither one of the newest, nor one that a
+ * group has not finished.
+ */
 public final class HistoriesKeepTheirNewest extends SimulationInvariant {
     public static final String STREAM = QueuesKeepTheirPromises.PREFIX + "history";
     public static final char GROUP = 'h';
@@ -57,6 +60,9 @@ public final class HistoriesKeepTheirNewest extends SimulationInvariant {
     private void checkRemoval(final Message removed, final List<Message> rest, final ObservedGroup group) {
         if (rest.size() < KEPT) {
             throw broken(removed + " is removed, which leaves only " + rest);
+        }
+        if (rest.get(0).compareTo(removed.id()) < 0) {
+            throw broken(removed + " is removed, although the earlier " + rest.get(0) + " stays");
         }
         if (group.number() == 0) {
             hasTrimmedWithoutGroup = true;

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * With the committed log as the witness: a key has one message that may be delivered, and first deliveries are in order. No new
- * message is delivered beyond MAXPENDING. TRIMACKED removes only what no group needs. A pause and a DELAY hold messages back.
+ * message is delivered beyond MAXPENDING. TRIMACKED removes neither the newest messages, nor any that a group needs. A pause and a
+ * DELAY hold messages back.
  *
  * <p>A message's value is {@code text k key at direct}.
  */
@@ -189,7 +190,8 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 continue;
             }
             trims++;
-            if (left.size() < KEPT
+            final long later = left.stream().filter(id -> message.compareTo(id) < 0).count();
+            if (later < KEPT
                     || groups.isEmpty()
                     || groups.stream()
                             .anyMatch(group -> group.pending().containsKey(message.id())
