@@ -88,13 +88,17 @@ final class JobAddCommand extends JobWriteCommand {
         if (conflict != null) {
             return refuse(conflict);
         }
+        final Predecessors passedOver = new Predecessors(queue);
+        if (submission.replaces) {
+            passedOver.find(hash, isHeld ? Job.UNKNOWN : latest);
+        }
         final JobId id = isHeld ? latest.id() : newId(hash, queue);
         final JobMessage message = new JobMessage(id.serial(), key, streams);
         if (time != null) {
             message.add(JobQueue.TIME_FIELD, time.ms());
         }
         message.endWith(request, submission.firstField);
-        return planAdd(new NewJob(queue, id, message, time, isHeld ? new Withdrawal(latest, queue) : null));
+        return planAdd(new NewJob(queue, id, message, time, isHeld ? new Withdrawal(latest, queue) : null, passedOver));
     }
 
     private ScheduledTime readTime(final DirectBuffer value) {

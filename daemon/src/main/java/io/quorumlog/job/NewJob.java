@@ -15,7 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change of a submission: it adds a message, removes the one that it replaces, and points the row at the new one.
+ * The change of a submission: it adds a message, removes the one that it replaces, points the row at the new one, and marks the jobs
+ * that it passes over.
  *
  * @param time null if the job is ready at once
  */
@@ -24,7 +25,8 @@ record NewJob(
         JobId id,
         JobMessage message,
         @Nullable ScheduledTime time,
-        @Nullable Withdrawal replaced) {
+        @Nullable Withdrawal replaced,
+        Predecessors passedOver) {
     private JobPlace place() {
         return time == null ? JobPlace.QUEUE : JobPlace.SCHEDULED;
     }
@@ -70,7 +72,7 @@ record NewJob(
         queue.select(stream());
         final StreamId messageId = Objects.requireNonNull(streams.nextId());
         final int bytes =
-                JobRows.PUT_LATEST_BYTES + ScheduleRows.CHANGE_BYTES + (replaced == null ? 0 : replaced.bytes);
+                JobRows.PUT_LATEST_BYTES + ScheduleRows.CHANGE_BYTES + (replaced == null ? 0 : replaced.bytes) + passedOver.bytes();
         final Removal inSameStream = replaced != null && replacesIn(stream()) ? replaced.removal : null;
         if (!message.append(messageId, bytes + otherBytes, inSameStream)) {
             return false;
@@ -83,6 +85,7 @@ record NewJob(
         if (replaced != null && inSameStream == null) {
             replaced.apply();
         }
+        passedOver.mark();
         return true;
     }
 

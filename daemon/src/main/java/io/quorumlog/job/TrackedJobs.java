@@ -27,12 +27,14 @@ public final class TrackedJobs {
     private final Streams streams;
     private final JobRoom room;
     private final JobSweeper sweeper;
+    private final SupersededSweeper supersededSweeper;
 
     public TrackedJobs(
             final Raft raft, final RowMap rows, final Proposer proposer, final Streams streams, final Disks disks) {
         this.streams = streams;
         room = new JobRoom(streams, proposer.staged(), disks);
         sweeper = new JobSweeper(raft, rows, streams, room);
+        supersededSweeper = new SupersededSweeper(raft, rows, proposer, streams, room);
     }
 
     /** For one attempt of a request. That of XCFGSET serves only the option JOBS. */
@@ -65,6 +67,11 @@ public final class TrackedJobs {
     /** It reads the log. */
     public BackgroundTask sweeper() {
         return sweeper;
+    }
+
+    /** It reads the log too. */
+    public BackgroundTask supersededSweeper() {
+        return supersededSweeper;
     }
 
     /** Whether the jobs that were unknown at a time have lost their rows. If not, the leader sees to that now. */

@@ -69,6 +69,11 @@ public final class JobSettingRows {
         return isOn() ? decode(row) : null;
     }
 
+    /** The same for the stream with this number. */
+    public @Nullable JobSettings of(final long queue) {
+        return rows.find(key(TYPE, queue), 0, KEY_LENGTH, row) ? decode(row) : null;
+    }
+
     /** Searches all queues, so it is only for changes of settings. */
     public @Nullable JobSettings find(final Predicate<JobSettings> isWanted) {
         return rows.findFirst(TYPE, found -> isWanted.test(decode(found)), row) ? decode(row) : null;

@@ -39,7 +39,7 @@ class JobPredecessorTest extends TrackedQueueFixture {
     @Test
     void withoutTheOptionsTheOldJobStays() {
         final String old = jobThatHas("failed");
-        submit("k", "REPLACE AT +1h FIELDS f moved");
+        submit("k", "UNTIL STARTED AT +1h FIELDS f moved");
         assertEquals("1 scheduled", ask("XJOBCANCEL q key:k"));
         assertEquals("retrying", state(old));
     }
@@ -147,9 +147,9 @@ class JobPredecessorTest extends TrackedQueueFixture {
         final List<String> jobs = new ArrayList<>();
         List.of("done", "dead", "running").forEach(state -> jobs.add(jobIn(state, "k")));
         List.of("failed", "postponed", "failed").forEach(setback -> jobs.add(jobThatHas(setback)));
-        jobs.add(submit("k", "REPLACE AT +1h FIELDS"));
+        jobs.add(submit("k", "UNTIL STARTED AT +1h FIELDS"));
         jobs.add(jobIn("retrying", "other"));
-        submit("other", "REPLACE FIELDS");
+        submit("other", "UNTIL STARTED FIELDS");
 
         runScript(script.replace("#", "XJOBCANCEL q key:k EARLIER"));
         assertStates("done dead running canceled canceled canceled canceled retrying", jobs);
@@ -171,7 +171,7 @@ class JobPredecessorTest extends TrackedQueueFixture {
     })
     void predecessorIsCanceledWhateverTheLatestJobIs(final String state, final String answer, final String after) {
         final String old = jobThatHas("failed");
-        final String latest = submit("k", "REPLACE " + (state.equals("scheduled") ? "AT +1h " : "") + "FIELDS");
+        final String latest = submit("k", "UNTIL STARTED " + (state.equals("scheduled") ? "AT +1h " : "") + "FIELDS");
         switch (state) {
             case "running" -> take();
             case "done" -> finish(take(), "r");
@@ -196,7 +196,7 @@ class JobPredecessorTest extends TrackedQueueFixture {
     void requeuedJobFollowsHigherSerials(final boolean isNamedByKey) {
         final String requeued = jobIn("dead", "k");
         final String waiting = jobThatHas("failed");
-        run("XJOBCANCEL q " + submit("k", "REPLACE FIELDS"), "XJOBRETRY q " + requeued);
+        run("XJOBCANCEL q " + submit("k", "UNTIL STARTED FIELDS"), "XJOBRETRY q " + requeued);
 
         assertEquals("1 ready", ask("XJOBCANCEL q " + (isNamedByKey ? "key:k" : requeued) + " EARLIER"));
         assertStates("canceled canceled", List.of(requeued, waiting));
@@ -206,12 +206,12 @@ class JobPredecessorTest extends TrackedQueueFixture {
     void underOrderingOnlyARunningPredecessorStays() {
         policy("REDELIVER 600000 ORDERBY job-key");
         final String old = jobIn("running", "k");
-        final String second = submit("k", "REPLACE FIELDS");
+        final String second = submit("k", "UNTIL STARTED FIELDS");
         assertEquals("1 ready", ask("XJOBCANCEL q key:k EARLIER " + UNFINISHED));
         assertStates("running canceled", List.of(old, second));
 
         run("XNACK q g FAIL IDS 1 " + messageId(old) + " DELAY " + HOUR_MS);
-        submit("k", "REPLACE FIELDS");
+        submit("k", "UNTIL STARTED FIELDS");
         assertEquals("", ask(READ));
         assertEquals("1 ready", ask("XJOBCANCEL q key:k EARLIER"));
         assertEquals(0, pending());
@@ -220,7 +220,7 @@ class JobPredecessorTest extends TrackedQueueFixture {
     @Test
     void refusalOfTheNamedJobChangesNothing() {
         run("XGROUP CREATE q other 0");
-        final List<String> jobs = List.of(jobThatHas("failed"), submit("k", "REPLACE FIELDS"));
+        final List<String> jobs = List.of(jobThatHas("failed"), submit("k", "UNTIL STARTED FIELDS"));
         assertEquals("0 shared", ask("XJOBCANCEL q key:k EARLIER"));
         assertStates("retrying ready", jobs);
 
@@ -234,7 +234,7 @@ class JobPredecessorTest extends TrackedQueueFixture {
         final List<String> waiting = new ArrayList<>();
         for (int round = 0; round < 20; round++) {
             waiting.add(jobThatHas("failed"));
-            run(each(2000, i -> i % 2 == 1 ? "XJOBADD q k REPLACE FIELDS" : "XJOBCANCEL q key:k"));
+            run(each(2000, i -> i % 2 == 1 ? "XJOBADD q k UNTIL STARTED FIELDS" : "XJOBCANCEL q key:k"));
         }
         assertEquals("0 canceled", ask("XJOBCANCEL q key:k EARLIER running"));
         assertEquals("1 retrying", ask("XJOBCANCEL q key:k EARLIER"));

@@ -44,7 +44,7 @@ class JobReplacementTest extends TrackedQueueFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"running", "retrying", "dead", "done", "canceled"})
+    @ValueSource(strings = {"running", "dead", "done", "canceled"})
     void jobThatHasStartedGetsOneSuccessor(final String state) {
         final String first = jobIn(state, "k");
         final String record = full(first).text();
@@ -83,7 +83,7 @@ class JobReplacementTest extends TrackedQueueFixture {
     void orderingByKeyKeepsASuccessorAfterTheRetryOfItsPredecessor() {
         policy("REDELIVER 600000 ORDERBY job-key");
         final String first = jobIn("retrying", "k");
-        final String second = submit("k", "REPLACE FIELDS");
+        final String second = submit("k", "UNTIL STARTED FIELDS");
         assertEquals("", ask(READ));
 
         run("XJOBRETRY q " + first);

@@ -29,7 +29,7 @@ abstract class TrackedQueueFixture {
 
     static final String ALL_STATES = String.join(" ", STATES);
 
-    final SingleMember member = new SingleMember(2 << 20, TableLimits.DEFAULT);
+    SingleMember member = new SingleMember(2 << 20, TableLimits.DEFAULT);
 
     static String[] plainQueue(final String name) {
         return new String[] {

@@ -71,6 +71,7 @@ class TableFloodTest extends QueueFixture {
             case RATE_LIMIT -> () -> floodGroupSettings("RATE s g# 100 1000");
             case JOB_SETTINGS -> this::floodJobSettings;
             case TRACKED_JOB -> this::floodTrackedJobs;
+            case SUPERSEDED_JOB -> this::floodSupersededJobs;
             case FAILURE -> this::floodFailures;
             // These do not grow with the load.
             case SKIPPED_RANGE, WRITER_NAME, OUTAGES, BACKUP_HOLD, REPAIR -> () -> {};
@@ -228,6 +229,17 @@ class TableFloodTest extends QueueFixture {
         assertEquals(0, askEach(added, "XJOBCANCEL s key:k#"));
         member.idle(11);
         assertEquals(0, askEach(added / 2, "XJOBADD s new# FIELDS"));
+    }
+
+    private void floodSupersededJobs() {
+        createTrackableQueue("s");
+        assertEquals("+OK", member.ask("XCFGSET s JOBS g s:later s:outcomes"));
+        assertTrue(askEach(FLOOD / 8, "XJOBADD s k REPLACE FIELDS", READ_ONE) > 0);
+        assertTrue(member.replica.table().rows().count(RowKind.SUPERSEDED_JOB.type) > 0);
+        assertOthersWork();
+        member.ask("DEL s");
+        member.idle(1);
+        assertEquals(0, member.replica.table().rows().count(RowKind.SUPERSEDED_JOB.type));
     }
 
     private void floodFailures() {

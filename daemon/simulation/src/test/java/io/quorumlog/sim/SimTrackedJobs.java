@@ -57,6 +57,7 @@ final class SimTrackedJobs {
             return;
         }
         history.finish();
+        simulation.await("a superseded job is not canceled", () -> !rule.replaced().isAnyWaiting());
         if (rule.hasUnusedRows() && simulation.mix().workloads() == 1 && random.percent(SWEEP_PERCENT)) {
             awaitSweep();
         }

@@ -1884,6 +1884,22 @@ enum SourceDefect implements KnownMistake {
             "job/Submission.java",
             "latest.state() == JobState.RETRYING",
             "latest.state().isUnfinished()"),
+    RETRY_AFTER_THE_SUCCESSOR(
+            "71",
+            "a job that REPLACE has passed over is retried",
+            Mix.of(TRACKED_JOBS),
+            Set.of("ReplacedJobsNeverRunAgain"),
+            "job/NewJob.java",
+            "passedOver.mark();",
+            ""),
+    DEAD_LETTER_OF_A_SUPERSEDED_JOB(
+            "71",
+            "a job that REPLACE has passed over becomes a dead letter",
+            Mix.of(TRACKED_JOBS),
+            Set.of("ReplacedJobsNeverRunAgain"),
+            "command/stream/NackCommand.java",
+            "isPending && !isSuperseded",
+            "isPending"),
     CANCEL_THAT_ENDS_AT_THE_NAMED_JOB(
             "71",
             "EARLIER skips the predecessors of a job that it cancels",

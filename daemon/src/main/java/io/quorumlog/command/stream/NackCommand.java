@@ -177,7 +177,8 @@ public final class NackCommand implements Handler {
                     : !isForced || !streams.tree().contains(id)) {
                 continue;
             }
-            if (isPending && movesAtOnce(streams.groups().row().policy(), writer.deliveries())) {
+            final boolean isSuperseded = streams.groups().superseded().contains(id);
+            if (isPending && !isSuperseded && movesAtOnce(streams.groups().row().policy(), writer.deliveries())) {
                 isDeadLetter = ids.size() == 0;
                 next = rest.position() - (isDeadLetter ? 0 : 1);
                 if (!isDeadLetter) {
@@ -306,6 +307,7 @@ public final class NackCommand implements Handler {
     }
 
     private void release(final StreamId id, final long before, final Groups groups) {
+        groups.superseded().isSweepWanted |= groups.superseded().contains(id);
         final Policy policy = groups.row().policy();
         final long count =
                 deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0));

@@ -129,9 +129,12 @@ final class PendingHistory {
         final PendingCursor pending = groups.pending();
         boolean has = number != 0 && most > 0 && from.increment() && pending.seek(from, number, PendingCursor.ANY_TIME);
         while (has) {
+            final boolean isSuperseded = groups.superseded().contains(pending.id());
             if (!isUncounted && groups.row().policy().reserves(pending.deliveries())) {
                 has = pending.nextRun();
-            } else if (!isUncounted && groups.row().policy().isExhausted(pending.deliveries())) {
+            } else if (isSuperseded && (isUncounted || groups.row().policy().redeliverMs() > 0)) {
+                has = pending.next();
+            } else if (isSuperseded || (!isUncounted && groups.row().policy().isExhausted(pending.deliveries()))) {
                 exhausted.add(pending.id());
                 has = exhausted.size() < Lookups.MAX_MESSAGES && pending.next();
             } else {

@@ -39,6 +39,7 @@ public final class Groups {
     private final ReservedSlots reservedSlots = new ReservedSlots();
     private final DeletionMarks marks;
     private final SkippedRange skipped;
+    private final SupersededJobs superseded;
     private final RateLimit rate;
     private final KeyQueues queues;
     private final Backlogs backlogs;
@@ -66,6 +67,7 @@ public final class Groups {
         probe = new GroupKey(rows);
         rate = new RateLimit(this, rows, proposer);
         skipped = new SkippedRange(rows, proposer, group);
+        superseded = new SupersededJobs(log, rows, proposer, group);
     }
 
     /** That of the selected group, valid until the next call. */
@@ -79,6 +81,10 @@ public final class Groups {
 
     public SkippedRange skipped() {
         return skipped;
+    }
+
+    public SupersededJobs superseded() {
+        return superseded;
     }
 
     public void time(final long wallClockMs) {
@@ -146,6 +152,11 @@ public final class Groups {
     /** Makes the next search of the selected group offer the messages again that an earlier one has refused. */
     public void forgetRefusals() {
         due.forget();
+    }
+
+    /** The same for all groups. */
+    public void forgetAllRefusals() {
+        due.forgetAll();
     }
 
     /** Of a message of the selected group. */

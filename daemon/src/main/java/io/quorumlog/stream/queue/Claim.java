@@ -29,7 +29,7 @@ public final class Claim {
         RENEW,
         /** The same for all messages in its row, which the table has no room to split. They have the same owner. */
         RENEW_RUN,
-        /** The message has had its last delivery, and is released to be dead-lettered. */
+        /** The message has had its last delivery, and is released to be dead-lettered, or canceled if it is superseded. */
         GIVE_UP
     }
 
@@ -199,6 +199,10 @@ public final class Claim {
         final boolean counts = !isJustId && deliveries < 0;
         if (!isIdle(writer.deliveredMs()) || (counts && policy.reserves(writer.deliveries()))) {
             return Action.NONE;
+        }
+        final boolean onlyExtends = isJustId && writer.consumerOfPending() == groups.consumer().number();
+        if (!onlyExtends && groups.superseded().contains(id)) {
+            return writer.consumerOfPending() == PendingCursor.RELEASED ? Action.NONE : Action.GIVE_UP;
         }
         if (counts && policy.isExhausted(writer.deliveries())) {
             final long movesAtMs = DueOrder.DEAD_LETTER.timeMs(groups, writer.deliveredMs(), writer.deliveries());

@@ -50,7 +50,7 @@ public final class Delivery {
     /** Heads of queues that an earlier message has joined, after a requeue or a reset. */
     private final List<StreamId> overtaking = new ArrayList<>();
 
-    /** CLAIM has found these to have timed out after their last delivery. */
+    /** These have timed out after their last delivery, as CLAIM has found, or because they are superseded. */
     private final List<DueIndex.Due> exhausted = new ArrayList<>();
 
     private int fresh;
@@ -262,7 +262,7 @@ public final class Delivery {
     private void choose(final DueIndex.Due due, final StreamTree tree, final boolean mayBeLast) {
         if (!tree.contains(due.id())) {
             deleted.add(due.id());
-        } else if (policy.isExhausted(due.deliveries())) {
+        } else if (policy.isExhausted(due.deliveries()) || groups.superseded().contains(due.id())) {
             exhausted.add(due);
         } else if (policy.isOrdered() && groups.queues().hasEarlier(due.id())) {
             overtaking.add(due.id());

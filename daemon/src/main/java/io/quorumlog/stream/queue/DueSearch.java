@@ -100,6 +100,10 @@ final class DueSearch {
 
     /** Under ORDERBY, a pending message must first be in its queue, and after a reset, the group must reach it again. */
     private boolean isInTurn(final StreamId id) {
+        // It awaits its cancellation. One that still has a consumer is found, so that the read releases it.
+        if (groups.superseded().contains(id) && groups.writer().isPendingFor(PendingCursor.RELEASED, id)) {
+            return false;
+        }
         if (groups.row().hasUnqueued() && !groups.queues().contains(id)) {
             return false;
         }

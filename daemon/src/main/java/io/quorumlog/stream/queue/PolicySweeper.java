@@ -277,8 +277,7 @@ public final class PolicySweeper implements BackgroundTask {
                 .find(
                         groups.nowMs(),
                         MOVES_PER_STEP,
-                        id -> tooBig.isEmpty()
-                                || !tooBig.contains(hash(streams.tree().indexOf(id), id)));
+                        id -> !groups.superseded().contains(id) && !isTooBig(id));
         if (found == null) {
             return false;
         }
@@ -293,6 +292,10 @@ public final class PolicySweeper implements BackgroundTask {
         // The next pass follows at once, after the other streams have had their turn.
         notBeforeNs = found.size() > 1 ? Long.MIN_VALUE : notBeforeNs;
         return true;
+    }
+
+    private boolean isTooBig(final StreamId id) {
+        return !tooBig.isEmpty() && tooBig.contains(hash(streams.tree().indexOf(id), id));
     }
 
     /** Returns false if no other message can be moved either. */

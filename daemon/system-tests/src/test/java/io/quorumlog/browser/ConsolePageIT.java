@@ -656,11 +656,11 @@ final class ConsolePageIT {
         run("XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key");
         run("XCFGSET q JOBS g q:scheduled q:outcomes");
         for (int i = 0; i < 3; i++) {
-            run("XJOBADD q k REPLACE FIELDS");
+            run("XJOBADD q k UNTIL STARTED FIELDS");
             run("XREADGROUP GROUP g w STREAMS q >");
             run("XNACK q g FAIL IDS 1 " + trackedJob("k").messageId() + " DELAY 3600000 REASON failure" + i);
         }
-        run("XJOBADD q k REPLACE AT +1h FIELDS");
+        run("XJOBADD q k UNTIL STARTED AT +1h FIELDS");
         link("Queues").click();
         link("q / g").click();
 

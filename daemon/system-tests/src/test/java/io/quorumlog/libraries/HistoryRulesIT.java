@@ -79,9 +79,10 @@ final class HistoryRulesIT extends Scenarios {
         assertEquals("joined " + id, app.call("replaceLater", queue, "a"));
         assertEquals("CANCELED", app.call("cancel", queue, "a"));
 
-        failAfterMove(app, "b");
+        failAfter(app, "b", () -> assertFinds("^added ", app.call("replaceLater", queue, "b")));
+        awaitEquals(List.of(), this::pending);
         assertEquals("CANCELED", app.call("cancel", queue, "b"));
-        failAfterMove(app, "c");
+        failAfter(app, "c", () -> redis("XJOBADD", queue, "c UNTIL STARTED AT +1h FIELDS n c"));
         assertEquals("CANCELED", app.call("cancelJob", queue, "c", "retrying"));
         assertEquals("scheduled", state("c"));
 
@@ -90,11 +91,11 @@ final class HistoryRulesIT extends Scenarios {
         assertEquals(List.of("a", "b", "c"), app.lines("start"));
     }
 
-    /** A running job can't be replaced, so the key then has a retrying job and a scheduled one. */
-    private void failAfterMove(final Driver app, final String key) {
+    /** Lets a job fail after it has got a successor. */
+    private void failAfter(final Driver app, final String key, final Runnable addSuccessor) {
         submit(key, "wait");
         app.await("start " + key);
-        assertFinds("^added ", app.call("replaceLater", queue, key));
+        addSuccessor.run();
         app.tell(key, "throw");
         app.await("result " + key + " FAILED");
     }

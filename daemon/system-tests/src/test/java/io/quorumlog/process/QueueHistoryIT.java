@@ -117,7 +117,7 @@ final class QueueHistoryIT {
     /** Adds a job that waits for its retry, and a successor. */
     private String addPredecessor(final String key, final String options) {
         final String job = queue.add(key, "retrying");
-        queue.call("XJOBADD q " + key + " REPLACE " + options + "FIELDS");
+        queue.call("XJOBADD q " + key + " UNTIL STARTED " + options + "FIELDS");
         return job;
     }
 

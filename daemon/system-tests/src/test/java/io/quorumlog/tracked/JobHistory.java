@@ -30,7 +30,7 @@ final class JobHistory {
         String newestPayload;
 
         final Set<String> deliveredPayloads = new HashSet<>();
-        /** The states that a cancellation or purge may have caused. */
+        /** The states that a cancellation, a purge or a successor may have caused. */
         final Set<String> possibleEnds = new HashSet<>();
         /** The final states that clients were told. */
         final Set<String> seenEnds = new HashSet<>();
@@ -115,6 +115,9 @@ final class JobHistory {
         }
         if (submission.effect() != Effect.DUPLICATE) {
             job.newestPayload = submission.payload();
+        }
+        if (submission.mode() == Submission.Mode.REPLACE && submission.effect() == Effect.ADDED && latestJob != null) {
+            job(latestJob).possibleEnds.add("canceled");
         }
         Fields before = submission.before();
         if (before != null && latestJob != null && Submission.ENDED.contains(before.get("state"))) {

@@ -31,6 +31,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
     private final TrackingSparesOtherJobs tracking;
     private final CancelsReachPredecessors cancellations;
     private final ProgressIsKept progress;
+    private final ReplacedJobsNeverRunAgain replaced;
 
     /** The submissions that have not stored a message, by their payload. */
     private final Map<String, JobSubmission> sent = new HashMap<>();
@@ -52,6 +53,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         tracking = new TrackingSparesOtherJobs(history);
         cancellations = new CancelsReachPredecessors(history);
         progress = new ProgressIsKept(history);
+        replaced = new ReplacedJobsNeverRunAgain(history);
     }
 
     public void use() {
@@ -77,6 +79,10 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
 
     public CancelsReachPredecessors cancellations() {
         return cancellations;
+    }
+
+    public ReplacedJobsNeverRunAgain replaced() {
+        return replaced;
     }
 
     /** Whether the table has more rows of jobs than there are jobs. */
@@ -116,6 +122,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
 
     @Override
     void onCommitted(final ObservedEntry entry) {
+        replaced.onCommitted(entry);
         if (isUsed && entry.kind() == RecordKind.MESSAGE) {
             final Message message = Message.of(entry);
             for (final Place place : Place.values()) {
@@ -152,6 +159,9 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         } else if (!usedIds.add(history.current().queueNumber() + "/" + job.id())) {
             throw broken(job + " has the ID of an earlier job");
         }
+        if (submission.mode().replaces()) {
+            replaced.onReplacement(job);
+        }
         history.add(history.current().withLatest(job));
     }
 
@@ -166,7 +176,7 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
         }
         if (ended.state() == State.DONE) {
             successes.onDone(old, outcome);
-        } else {
+        } else if (!replaced.mayCancel(old)) {
             cancellations.onCanceled(old);
         }
         onMoved(old, old.at(ended.position(), ended.state()));
@@ -199,5 +209,6 @@ public final class JobsKeepTheirIdentity extends SimulationInvariant {
             history.onBatch(rows); // Only the group says whether the job has started.
         });
         progress.onBatch(jobRows);
+        replaced.onBatch(rows);
     }
 }
