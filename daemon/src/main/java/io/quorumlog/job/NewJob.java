@@ -71,8 +71,10 @@ record NewJob(
         final Streams streams = queue.streams;
         queue.select(stream());
         final StreamId messageId = Objects.requireNonNull(streams.nextId());
-        final int bytes =
-                JobRows.PUT_LATEST_BYTES + ScheduleRows.CHANGE_BYTES + (replaced == null ? 0 : replaced.bytes) + passedOver.bytes();
+        final int bytes = JobRows.PUT_LATEST_BYTES
+                + ScheduleRows.CHANGE_BYTES
+                + (replaced == null ? 0 : replaced.bytes)
+                + passedOver.bytes();
         final Removal inSameStream = replaced != null && replacesIn(stream()) ? replaced.removal : null;
         if (!message.append(messageId, bytes + otherBytes, inSameStream)) {
             return false;

@@ -11,7 +11,8 @@ import java.util.List;
 
 /** The started jobs of a key that a submission with REPLACE passes over, and that become {@link SupersededJobs} in its batch. */
 final class Predecessors {
-    // An earlier job lacks its mark only after another mode, an import or a lower feature level. The search for those is short,
+    // An earlier job lacks its mark only after another mode, an import or a lower feature level. The search for those
+    // is short,
     // because a busy key has a row for each of its outcomes.
     private static final int STEPS = 16;
     private static final int ROWS_PER_STEP = 16;

@@ -79,7 +79,8 @@ class SupersededJobTest extends TrackedQueueFixture {
         startOldJob();
         submit("k", REPLACE_LATER + 2);
 
-        final String replies = exec(script.replace("#", oldMessage).split(";", -1)).text();
+        final String replies =
+                exec(script.replace("#", oldMessage).split(";", -1)).text();
         assertFalse(replies.contains(oldMessage) || replies.startsWith("-"), replies);
         member.idle(3);
         assertOldJobIsCanceled();

@@ -69,7 +69,9 @@ class FinishedGapsModelTest extends QueueFixture {
         } else if (choice < 85) {
             work(group);
         } else if (choice < 88) {
-            pending(group).stream().limit(1).forEach(id -> run("XNACK s " + group + " FAIL IDS 1 " + id + " DELAY 99000000"));
+            pending(group).stream()
+                    .limit(1)
+                    .forEach(id -> run("XNACK s " + group + " FAIL IDS 1 " + id + " DELAY 99000000"));
         } else if (choice < 91) {
             replay(group);
         } else if (choice < 94) {
@@ -128,7 +130,8 @@ class FinishedGapsModelTest extends QueueFixture {
 
     private Set<Integer> needed() {
         // The only IDs in that reply are the positions of the groups.
-        final int position = read("XINFO GROUPS s").stream().min(Integer::compare).orElseThrow();
+        final int position =
+                read("XINFO GROUPS s").stream().min(Integer::compare).orElseThrow();
         final Set<Integer> needed = new HashSet<>(pendingInAnyGroup());
         needed.addAll(live.tailSet(position, false));
         live.descendingSet().stream().limit(kept).forEach(needed::add);

@@ -81,7 +81,8 @@ final class QueueLiveness {
             call("XADD " + HELD + " " + id + " 999 held" + id);
             call("XREADGROUP GROUP w c " + (id == 1 ? "" : "NOACK ") + "STREAMS " + HELD + " >");
         }
-        simulation.await("an unfinished job keeps later ones", () -> rule.ids(HELD).equals(List.of("1-0")));
+        simulation.await(
+                "an unfinished job keeps later ones", () -> rule.ids(HELD).equals(List.of("1-0")));
     }
 
     private void wakeWorker() {

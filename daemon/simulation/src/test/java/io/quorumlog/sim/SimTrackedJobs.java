@@ -57,7 +57,8 @@ final class SimTrackedJobs {
             return;
         }
         history.finish();
-        simulation.await("a superseded job is not canceled", () -> !rule.replaced().isAnyWaiting());
+        simulation.await(
+                "a superseded job is not canceled", () -> !rule.replaced().isAnyWaiting());
         if (rule.hasUnusedRows() && simulation.mix().workloads() == 1 && random.percent(SWEEP_PERCENT)) {
             awaitSweep();
         }

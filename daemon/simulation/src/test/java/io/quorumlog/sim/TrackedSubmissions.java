@@ -51,9 +51,10 @@ final class TrackedSubmissions {
         final String name = queue.newPayload();
         final String key = queue.anyKey(random);
         // REPLACE cancels the predecessors that XJOBCANCEL EARLIER must find, so some keys never get it.
-        final Mode mode = queue.keys().indexOf(key) % 3 == 1 ? Mode.UNTIL_STARTED : random.oneOf(List.of(Mode.values()));
-        final JobSubmission submission = new JobSubmission(
-                name, name, key, mode, rule.history().now());
+        final Mode mode =
+                queue.keys().indexOf(key) % 3 == 1 ? Mode.UNTIL_STARTED : random.oneOf(List.of(Mode.values()));
+        final JobSubmission submission =
+                new JobSubmission(name, name, key, mode, rule.history().now());
         String options = mode.name().replace('_', ' ') + (random.percent(30) ? " AT +" + random.below(400) + "ms" : "");
         if (random.percent(simulation.writerPlan().hasSmallTable() ? 10 : 40)) {
             options += " IDMP " + client + "." + (ids / IDS_PER_PRODUCER) + " " + name;

@@ -200,7 +200,8 @@ public final class Claim {
         if (!isIdle(writer.deliveredMs()) || (counts && policy.reserves(writer.deliveries()))) {
             return Action.NONE;
         }
-        final boolean onlyExtends = isJustId && writer.consumerOfPending() == groups.consumer().number();
+        final boolean onlyExtends =
+                isJustId && writer.consumerOfPending() == groups.consumer().number();
         if (!onlyExtends && groups.superseded().contains(id)) {
             return writer.consumerOfPending() == PendingCursor.RELEASED ? Action.NONE : Action.GIVE_UP;
         }

@@ -168,7 +168,8 @@ public final class PolicySweeper implements BackgroundTask {
         final long acknowledged = limit.isOn() ? countAcknowledged(limit) : 0;
         // KEEPLAST is meant to delete messages that nobody has read, so it reports no loss.
         final UnreadMessages unread = acknowledged > 0 && limit.kind() == CountLimit.Kind.TRIMACKED
-                ? UnreadMessages.among(new RankRanges().add(streams.row().trimmed, streams.row().trimmed + acknowledged), streams)
+                ? UnreadMessages.among(
+                        new RankRanges().add(streams.row().trimmed, streams.row().trimmed + acknowledged), streams)
                 : null;
         final long expired =
                 Math.max(maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0, acknowledged);
@@ -274,10 +275,7 @@ public final class PolicySweeper implements BackgroundTask {
     /** Returns whether the group is done for this pass. */
     private boolean moveDeadLetters() {
         final List<DueIndex.Due> found = groups.due(DueOrder.DEAD_LETTER)
-                .find(
-                        groups.nowMs(),
-                        MOVES_PER_STEP,
-                        id -> !groups.superseded().contains(id) && !isTooBig(id));
+                .find(groups.nowMs(), MOVES_PER_STEP, id -> !groups.superseded().contains(id) && !isTooBig(id));
         if (found == null) {
             return false;
         }

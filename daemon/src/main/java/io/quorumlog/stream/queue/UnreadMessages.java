@@ -36,7 +36,8 @@ record UnreadMessages(long count, UnsafeBuffer group, String client) {
                 return null;
             }
             if (found == null || skipped < found.count) {
-                found = new UnreadMessages(skipped, new UnsafeBuffer(groups.row().name()), range.client());
+                found = new UnreadMessages(
+                        skipped, new UnsafeBuffer(groups.row().name()), range.client());
             }
         }
         return found;

@@ -190,7 +190,8 @@ public final class QueuesKeepTheirPromises extends SimulationInvariant {
                 continue;
             }
             trims++;
-            final long later = left.stream().filter(id -> message.compareTo(id) < 0).count();
+            final long later =
+                    left.stream().filter(id -> message.compareTo(id) < 0).count();
             if (later < KEPT
                     || groups.isEmpty()
                     || groups.stream()

@@ -69,7 +69,8 @@ public final class ReplacedJobsNeverRunAgain extends SimulationInvariant {
     void onBatch(final SortedMap<byte[], byte[]> rows) {
         final ObservedGroup group = ObservedGroup.of(rows, JobHistory.GROUP);
         final Map<String, Long> held = new HashMap<>(group.deliveries());
-        held.keySet().removeIf(id -> ObservedGroup.RELEASED.equals(group.pending().get(id)));
+        held.keySet()
+                .removeIf(id -> ObservedGroup.RELEASED.equals(group.pending().get(id)));
         for (final ObservedJob job : supersededJobs()) {
             final String id = job.position().id();
             if (job.state() == State.DEAD) {
