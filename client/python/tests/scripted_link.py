@@ -18,6 +18,7 @@ from quorumlog._worker.ledger import Ledger
 FIELDS = {"to": "ada"}
 REPORTS = "XACK|XNACK|MULTI"
 LOST_REPLY = JobsError("UNCERTAIN no reply")
+WOULD_CHANGE = JobsError("XQUEUE would change the queue")
 RELEASED = "XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0"
 
 
@@ -30,6 +31,12 @@ def until(condition: Callable[[], object]) -> None:
 
 def delivery(queue: str, job_id: str, value: str = "ada") -> object:
     return [[queue, [[job_id, ["to", value]]]]]
+
+
+def opened(*settings: object) -> list[object]:
+    """Returns a reply of XQUEUE, with these settings in the policy."""
+    policy = ["redeliver", 150, "maxdeliver", 5, *settings]
+    return ["differences", [], "group", "workers", "policy", policy, "ondead-policy", ["redeliver", 150]]
 
 
 def after(event: Callable[[], object], reply: object) -> Callable[[], object]:
@@ -73,9 +80,10 @@ class ScriptedLink(Link):
         self.always("XINFO GROUPS", [["name", "workers"]])
         self.always("XINFO CONFIG", ["idmp-duration", 100, "idmp-maxsize", 2])
         self.always("XINFO CONFIG mail:scheduled", ["idmp-duration", 100, "idmp-maxsize", 2, "replaceby", "job-key"])
-        self.policy()
         self.always("XADD", "1-0")
         self.always("MULTI", ["1-0", "2-0"])
+        self.always("XQUEUE", WOULD_CHANGE)
+        self.policy()
         self.always("XACK|XNACK|XGROUP", 1)
         self.always("XPENDING", [])
         self.always("XCLAIM", ["1-0", "2-0"])
@@ -90,6 +98,8 @@ class ScriptedLink(Link):
 
     def policy(self, *settings: object) -> None:
         self.always(r"XINFO CONFIG \w+ workers", ["redeliver", 150, "maxdeliver", 5, *settings])
+        self.always("XQUEUE OPEN", opened(*settings))
+        self.always("MULTI XQUEUE", [opened(*settings)])
 
     def deliver(self, job_id: str) -> None:
         self.once("XREADGROUP .*BLOCK", delivery("mail", job_id))

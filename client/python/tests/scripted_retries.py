@@ -10,7 +10,6 @@ from quorumlog import JobType
 IMPORT = JobType("import", int)
 TYPED = ("job-type", "import", "data", "1")
 REPORTS = "(XACK|XNACK|XJOB|MULTI XACK)(?!.* 0-0$)"  # It excludes the check of on_dead's right.
-DEAD_GROUP = "XINFO CONFIG mail:dead on-dead:workers"
 
 
 def fail(*arguments: object) -> NoReturn:
@@ -22,7 +21,6 @@ class RetryingTest(ScriptedTest):
         self.doCleanups()  # Each subtest calls this again.
         super().setUp()
         self.link.policy("deadletter", "mail:dead")
-        self.link.always(DEAD_GROUP, ["redeliver", 150])
         self.set_attempt(1)
 
     def set_attempt(self, attempt: int) -> None:

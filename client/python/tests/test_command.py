@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from scripted_link import ScriptedTest
+from scripted_link import ScriptedTest, opened
 
 from quorumlog import Jobs, JobsError, Worker
 from quorumlog._command.loading import load_in_child
@@ -57,6 +57,8 @@ MODULES = {
     "exits": "import sys; sys.exit(0)",
     "interrupted": "raise KeyboardInterrupt",
     "declares": "import quorumlog; mail = quorumlog.Jobs().declare('mail', attempts=9, lazy=True); send = print",
+    "caps": "from shop import *; from quorumlog import RetryPolicy; jobs.declare('mail', attempts=5);"
+    " router.otherwise(send, retry=RetryPolicy(attempts=9, delay=1))",
 }
 
 
@@ -72,7 +74,7 @@ class CommandTest(ScriptedTest):
         self.replace(patch.multiple(logging.root, handlers=[]))
         self.addCleanup(logging.root.setLevel, logging.root.level)
         self.new_link = self.replace(patch("quorumlog._client.jobs.Link", return_value=self.link))
-        self.link.always("XINFO CONFIG mail:scheduled", ["schedule-field", "", "replaceby", "job-key"])
+        self.link.always("XQUEUE DECLARE", opened())
 
     def replace(self, replacement: Any) -> Any:
         self.addCleanup(replacement.stop)
@@ -146,15 +148,19 @@ class CommandTest(ScriptedTest):
         self.assertFalse(self.worker_arguments("worker shop:router mail")["fail_when_hung"])
 
     def test_missing_queue_gets_the_options_that_the_module_declares(self) -> None:
-        self.link.always("XINFO GROUPS", [])
-        self.link.always("MULTI", JobsError("NOPERM no right"))
+        self.link.always("XQUEUE", JobsError("NOPERM no right"))
         self.assert_fails(1, "error: NOPERM no right", "worker declares:send mail")
-        self.assertIn("maxdeliver 9", self.link.wait_for("MULTI"))
+        self.assertIn("MAXDELIVER 9", self.link.wait_for("XQUEUE"))
+
+    def test_attempts_that_the_module_has_declared_are_not_raised(self) -> None:
+        self.link.deliver("1-0")
+        self.assertEqual(0, self.command("worker caps:router mail")[0])
+        self.assertEqual([], self.link.requests(".*MINDELIVER"))
 
     def test_group_chooses_among_several(self) -> None:
-        self.link.always("XINFO GROUPS", [["name", "audit"], ["name", "workers"]])
         self.link.deliver("1-0")
         self.assertEqual(0, self.command("worker shop:send mail --group workers")[0])
+        self.assertEqual(["XQUEUE OPEN mail GROUP workers"], self.link.requests("XQUEUE OPEN"))
 
     def test_wrong_arguments_get_a_remedy_and_no_traceback(self) -> None:
         cases = {

@@ -1,12 +1,13 @@
 import asyncio
 from unittest.mock import Mock, patch
 
-from scripted_link import LOST_REPLY, delivery, until, wait
-from scripted_retries import DEAD_GROUP, IMPORT, REPORTS, TYPED, RetryingTest, fail
+from scripted_link import LOST_REPLY, WOULD_CHANGE, delivery, opened, until, wait
+from scripted_retries import IMPORT, REPORTS, TYPED, RetryingTest, fail
 
 from quorumlog import DeadJob, Death, JobRouter, JobsError, Middleware
 
 ACKNOWLEDGED = "^XACK mail:dead on-dead:workers 1-0"
+DEAD_GROUP = "XQUEUE OPEN mail GROUP workers ONDEAD"
 DEAD_READ = "XREADGROUP GROUP on-dead"
 NO_GROUP = JobsError("NOGROUP no")
 NO_RIGHT = JobsError("NOPERM no")
@@ -83,37 +84,34 @@ class DeadJobsTest(RetryingTest):
         self.link.wait_for(ACKNOWLEDGED)
 
     def test_the_group_exists_before_the_first_job_is_read_also_after_an_outage(self) -> None:
-        self.link.always(DEAD_GROUP, NO_GROUP)
+        self.link.always(DEAD_GROUP, WOULD_CHANGE)
         self.link.always("MULTI", LOST_REPLY)
         self.worker(on_dead=fail).start(fail)
         self.link.wait_for_more("MULTI", 2)
         self.assertEqual([], self.link.requests("XREADGROUP"))
-        creation = r"CREATE mail:dead on-dead:workers \$ .* REDELIVER 150 BACKOFF 600000; XREQUIRE"
-        self.assertRegex(self.link.requests("MULTI")[2], creation)
-        self.link.always("MULTI", JobsError("BUSYGROUP exists"))
+        self.assertEqual(f"MULTI {DEAD_GROUP} $", self.link.requests("MULTI")[2])
+        self.link.always("MULTI", [opened()])
         self.link.wait_for(DEAD_READ)
 
     def test_a_cluster_that_is_too_full_for_the_group_still_has_its_jobs_run(self) -> None:
-        self.link.always(DEAD_GROUP, NO_GROUP)
+        self.link.always(DEAD_GROUP, WOULD_CHANGE)
         self.link.always("MULTI", JobsError("OOM full"))
         self.link.once("XREVRANGE", [["5-0", []]])
         self.deliver()
         worker = self.worker(on_dead=fail).start(lambda job: None)
         self.assert_report("XACK mail workers 1-0")
         until(lambda: "OOM full" in str(worker.problem))
-        self.assertIn("on-dead:workers 5-0 MKSTREAM", self.link.requests("MULTI")[1])
+        self.assertEqual(f"MULTI {DEAD_GROUP} 5-0", self.link.requests("MULTI")[1])
 
     def test_an_unusable_stream_or_a_missing_right_fails_the_start(self) -> None:
         refusals = [
-            ("XINFO CONFIG mail:dead$", ["trimacked", 0], "xcfgset mail:dead trimacked off"),
-            ("XINFO CONFIG mail workers", ["redeliver", 1, "maxdeliver", 1, "deadletter", "all"], "them to 'all'"),
-            (DEAD_GROUP, ["redeliver", 0], "lacks REDELIVER.*queue create mail --group workers --on-dead"),
+            (DEAD_GROUP, JobsError("CONFLICT it has TRIMACKED"), "^CONFLICT it has TRIMACKED$"),
             ("XACK mail:dead", NO_RIGHT, "needs consume on mail:dead"),
         ]
         for request, reply, message in refusals:
             with self.subTest(message):
                 self.setUp()
-                self.link.always(DEAD_GROUP, NO_GROUP)
+                self.link.always(DEAD_GROUP, WOULD_CHANGE)
                 self.link.always(request, reply)
                 self.assertRaisesRegex(JobsError, message, self.worker(on_dead=fail).start, fail)
                 self.assertEqual([], self.link.requests("MULTI|XREADGROUP"))
@@ -121,14 +119,14 @@ class DeadJobsTest(RetryingTest):
     def test_a_later_refusal_is_only_a_problem_and_a_deleted_group_is_created_again_at_0(self) -> None:
         worker = self.worker(on_dead=fail).start(lambda job: None)
         self.link.wait_for(DEAD_READ)
-        self.link.always(DEAD_GROUP, NO_GROUP)
+        self.link.always(DEAD_GROUP, WOULD_CHANGE)
         self.link.always("MULTI", NO_RIGHT)
         self.link.once(DEAD_READ, NO_GROUP)
-        until(lambda: "--on-dead" in str(worker.problem))
+        until(lambda: "NOPERM no" in str(worker.problem))
         self.deliver()
         self.assert_report("XACK mail workers 1-0")
         self.assertEqual("waiting", worker.state)
-        self.assertIn("on-dead:workers 0 MKSTREAM", self.link.requests("MULTI")[0])
+        self.assertEqual(f"MULTI {DEAD_GROUP} 0", self.link.requests("MULTI")[0])
 
     def test_the_calls_continue_after_a_refused_report(self) -> None:
         self.link.once(ACKNOWLEDGED, NO_RIGHT)

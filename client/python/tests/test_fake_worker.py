@@ -6,7 +6,7 @@ from unittest.mock import Mock
 from scripted_link import raising
 from scripted_retries import IMPORT, fail
 
-from quorumlog import Job, JobRouter, Postpone, RetryPolicy
+from quorumlog import Job, JobRouter, JobsError, Postpone, RetryPolicy
 from quorumlog.testing import FakeJobs
 
 
@@ -51,6 +51,26 @@ class FakeWorkerTest(unittest.TestCase):
         with self.assertLogs("quorumlog") as logs:
             self.assert_attempts((1, "failed", 1), (2, "failed", None))
         self.assertEqual(1, len(logs.output))
+
+    def test_a_constant_policy_raises_the_queues_attempts_unless_they_are_declared(self) -> None:
+        for queue, count in ((self.files, 7), (self.jobs.declare("capped", attempts=2), 2)):
+            self.jobs.worker(queue, retry=RetryPolicy(attempts=7, delay=1)).start(fail)
+            queue.send({})
+            self.assertEqual(count, len(self.jobs.run_worker(queue)))
+
+    def test_only_an_update_changes_the_given_numbers(self) -> None:
+        self.jobs.declare("files", attempts=3, timeout=1, backoff=1.5).send({})
+        self.jobs.declare("files", attempts=1)
+        self.jobs.declare("files", timeout=2, update=True)
+        self.assertRaisesRegex(JobsError, "timeout of 2000 ms", self.jobs.declare, "files", backoff=1, update=True)
+        self.jobs.worker(self.files).start(fail)
+        self.assert_attempts((1, "failed", 2), (2, "failed", 2), (3, "failed", None))
+
+    def test_a_later_declaration_adds_an_order_but_does_not_change_one(self) -> None:
+        self.jobs.declare("files")
+        self.jobs.declare("files", order_by="user", max_in_flight=2)
+        self.assertRaisesRegex(JobsError, "ordered by 'user'", self.jobs.declare, "files", order_by="day")
+        self.assertRaisesRegex(JobsError, "strict order", self.jobs.declare, "files", max_in_flight=1)
 
     def test_a_timeout_uses_an_attempt_postponing_uses_none_and_only_a_success_keeps_its_follow_ups(self) -> None:
         steps: list[Callable[[Job], object]] = [Job.sleep, raising(Postpone(7)), Job.sleep]

@@ -104,8 +104,6 @@ class ReadOrderTest(RetryingTest):
         self.assert_reads("mail bulk")
 
     def test_dead_letters_take_turns(self) -> None:
-        self.link.always(r"XINFO CONFIG \w+:dead", ["redeliver", 150])
-        self.link.always("XINFO CONFIG bulk workers", ["redeliver", 150, "maxdeliver", 5, "deadletter", "bulk:dead"])
         for queue in ("mail:dead", "bulk:dead"):
             self.link.once(f"XREADGROUP .*STREAMS {queue}", delivery(queue, "1-0"))
         self.link.once("XREADGROUP .*STREAMS mail:dead", delivery("mail:dead", "2-0"))

@@ -1,10 +1,10 @@
 from collections.abc import Callable
 
-from scripted_link import FIELDS, LOST_REPLY, ScriptedTest, until
+from scripted_link import FIELDS, LOST_REPLY, WOULD_CHANGE, ScriptedTest, until
 
 from quorumlog import JobCounts, JobsError
 
-CREATION = "MULTI XGROUP CREATE mail new .* maxdeliver 3"
+CREATION = "MULTI XQUEUE DECLARE mail GROUP new MAXDELIVER 3"
 
 
 class QueuesTest(ScriptedTest):
@@ -61,14 +61,15 @@ class QueuesTest(ScriptedTest):
 
     def test_worker_starts_during_an_outage(self) -> None:
         self.declare()
-        self.link.always("XINFO GROUPS", JobsError("NOLEADER"))
+        self.link.always("XQUEUE", JobsError("NOLEADER"))
         with self.worker().start(lambda job: None) as worker:
             until(lambda: worker.state == "waiting")
-            self.link.always("XINFO GROUPS", [["name", "workers"]])
+            self.link.always("XQUEUE", WOULD_CHANGE)
+            self.link.policy()
             self.link.wait_for(CREATION)
 
     def test_follow_up_declares_first(self) -> None:
         self.declare("other")
         creation, follow_up = self.reports_of(lambda job: job.follow_up("other", FIELDS))
-        self.assertIn("XGROUP CREATE other", creation)
+        self.assertIn("XQUEUE DECLARE other", creation)
         self.assertIn("XADD other", follow_up)

@@ -3,7 +3,7 @@ import unittest
 from shared_cases import lines
 
 from quorumlog import Job, Reject
-from quorumlog._setup.setup import declared_policy
+from quorumlog._setup.setup import Policy
 from quorumlog._worker.outcome import failure
 from quorumlog._worker.report import Report
 
@@ -46,7 +46,9 @@ class ReasonTest(unittest.TestCase):
         report = failure(Job.of({}), ValueError("a" * 1000), "time-limit")[1]
         assert report
         self.assertRegex(report.reason or "", r"^(?=.{1024}$)the time limit is over: ValueError: a+\.\.\.$")
-        of_celery = Report("fail", reason="€" * 400).command(declared_policy("mail", None, {}), "c", ["1-0"])
+        of_celery = Report("fail", reason="€" * 400).command(
+            Policy("mail", "workers", 30, 600, False, 5, "mail:dead"), "c", ["1-0"]
+        )
         self.assertIn(("€" * 340 + "...").encode(), of_celery)
 
     def test_root_cause_is_named_once(self) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 from unittest.mock import patch
 
 import shared_cases
-from scripted_link import LOST_REPLY, raising, until, wait
+from scripted_link import LOST_REPLY, opened, raising, until, wait
 from scripted_retries import IMPORT, REPORTS, RetryingTest, fail
 
 from quorumlog import Job, JobRouter, JobsError, Middleware, Postpone, Reject, Retry, RetryPolicy
@@ -138,12 +138,32 @@ class RetriesTest(RetryingTest):
         worker = self.worker(fail_when_hung=True).start(JobRouter().on(IMPORT, fail, time_limit=lambda job: 1))
         self.assertEqual("running", worker.state)
 
-    def test_more_attempts_than_the_queues_get_a_warning_at_the_start(self) -> None:
+    def test_the_most_attempts_of_the_constant_policies_raise_the_queues_once(self) -> None:
+        self.link.always("MULTI XQUEUE", [opened("maxdeliver", 7)])
+        self.jobs.declare("other", attempts=5)
+        router = JobRouter().on(IMPORT, fail, retry=RetryPolicy(attempts=7, delay=1))
+        with self.assertNoLogs("quorumlog"), patch("quorumlog._worker.policies.REFRESH", 0):
+            self.worker(retry=RetryPolicy(attempts=6, delay=1)).start(router)
+            self.link.wait_for_more("XQUEUE OPEN", 2)
+        self.assertEqual(["MULTI XQUEUE OPEN mail GROUP workers MINDELIVER 7"], self.link.requests(".*MINDELIVER"))
+
+    def test_only_a_worker_that_must_raise_the_attempts_needs_the_right(self) -> None:
+        self.link.always(".*MINDELIVER", JobsError("NOPERM grant manage"))
+        worker = self.worker(retry=RetryPolicy(attempts=6, delay=1))
+        self.assertRaisesRegex(JobsError, "grant manage", worker.start, fail)
+        self.assertEqual([], self.link.requests("XREADGROUP"))
+        on_dead = JobRouter().on(IMPORT, fail, retry=RetryPolicy(attempts=11, delay=1))
+        self.worker(retry=RetryPolicy(attempts=5, delay=1), on_dead=on_dead).start(fail)
+        self.link.wait_for("XREADGROUP GROUP on-dead")
+
+    def test_declared_attempts_stay_with_a_warning_at_the_start(self) -> None:
+        self.jobs.declare("mail", attempts=5, lazy=True)
         router = JobRouter().on(IMPORT, fail, retry=RetryPolicy(attempts=6, delay=1))
         with self.assertLogs("quorumlog") as logs:
             self.worker(retry=RetryPolicy(attempts=5, delay=1)).start(router)
         (warning,) = logs.output
         self.assertRegex(warning, "'import' has 6 .* queue create mail --group workers --attempts 6$")
+        self.assertEqual([], self.link.requests(".*MINDELIVER"))
 
     def test_an_invalid_policy_is_refused_where_it_is_written(self) -> None:
         mistakes: dict[str, list[Any]] = {
@@ -159,7 +179,7 @@ class RetriesTest(RetryingTest):
         self.assertRaisesRegex(TypeError, "RetryPolicy", self.worker, retry=3)
         self.assertRaisesRegex(TypeError, "async", self.worker, retry=asyncio.sleep)
 
-    def test_a_backoff_below_the_timeout_fails_only_a_new_queue(self) -> None:
-        self.assertEqual("1-0", self.jobs.declare("mail", backoff=5, lazy=True).send({}))
-        self.link.always("XINFO CONFIG", JobsError("ERR no such key"))
-        self.assertRaisesRegex(JobsError, "backoff.*retry policy", self.jobs.declare, "new", backoff=5)
+    def test_a_backoff_below_the_timeout_gets_a_warning(self) -> None:
+        with self.assertLogs("quorumlog", "WARNING") as logs:
+            self.jobs.declare("mail", backoff=5, lazy=True)
+        self.assertRegex(logs.output[0], "backoff of 5000 ms.* 30000 ms.*retry policy")

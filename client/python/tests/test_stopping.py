@@ -1,6 +1,6 @@
 from concurrent.futures import ThreadPoolExecutor
 
-from scripted_link import FIELDS, RELEASED, ScriptedTest, delivery, wait
+from scripted_link import FIELDS, RELEASED, ScriptedTest, delivery, opened, wait
 
 from quorumlog import JobsError
 from quorumlog._setup.setup import Policy
@@ -19,7 +19,7 @@ class StoppingTest(ScriptedTest):
         self.assertEqual([1, 1, 2, 4, 5], [limited.expiry(attempt) for attempt in (0, 1, 2, 3, 5000)])
 
     def test_without_a_limit_an_outage_cancels_nothing(self) -> None:
-        self.link.always("XINFO CONFIG other workers", ["redeliver", 300, "maxdeliver", 5, "maxpending", 5])
+        self.link.always("XQUEUE OPEN other", opened("redeliver", 300, "maxpending", 5))
         self.link.always("XCLAIM", OUTAGE)
         self.link.once("XREADGROUP", delivery("other", "2-0"))
         self.link.deliver("1-0")

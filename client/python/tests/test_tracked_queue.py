@@ -9,28 +9,17 @@ from test_middleware import Tenant
 
 from quorumlog import BulkResult, JobsError, SendError, Submission
 
-TRACKING = "MULTI XCFGSET mail JOBS workers mail:scheduled mail:outcomes"
 TRACKED_CONFIG = [*CONFIG, "jobs-group", "workers", "jobs-maxage", 1000]
 
 
 class DeclarationTest(TrackedTest):
-    def test_declaring_turns_tracking_on(self) -> None:
-        self.jobs.declare("mail", tracked=True, keep_results=2)
-        self.assertEqual([f"{TRACKING}; XCFGSET mail:outcomes MAXAGE 2000; XREQUIRE mail"], self.link.requests("MULTI"))
-
-    def test_tracked_queue_is_not_changed(self) -> None:
-        self.link.always("XINFO CONFIG mail$", TRACKED_CONFIG)
-        self.link.always("XINFO GROUPS", JobsError("NOPERM"))
-        with self.assertLogs("quorumlog", "WARNING"):
-            self.jobs.declare("mail", tracked=True, keep_results=2)
-        self.assertEqual([], self.link.requests("MULTI"))
-
     def test_second_lazy_declaration_adds_tracking_before_a_lookup(self) -> None:
         self.link.always("XJOBGET", [UNKNOWN])
         self.jobs.declare("mail", lazy=True)
         self.jobs.declare("mail", tracked=True, lazy=True)
         self.handle.status()
-        self.assertEqual([f"{TRACKING}; XREQUIRE mail", "XJOBGET mail FULL 7:k"], self.link.requests("MULTI|XJOB"))
+        expected = ["MULTI XQUEUE DECLARE mail TRACKED 1 SCHEDULED 1", "XJOBGET mail FULL 7:k"]
+        self.assertEqual(expected, self.link.requests("MULTI .*TRACKED|XJOB"))
 
     def test_wrong_arguments_send_nothing(self) -> None:
         self.assertRaisesRegex(JobsError, "tracked", self.jobs.declare, "mail", keep_results=1)

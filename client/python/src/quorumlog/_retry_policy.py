@@ -38,8 +38,9 @@ class RetryPolicy:
     `delay` is the first delay, which doubles with each attempt, or a function that returns the delay for a failed
     attempt's number and error. Each delay is cut to `max_delay`, and then grows by a random share of up to `jitter`.
 
-    A failure is final after `attempts`, for which the queue's are both the default and the upper limit. An error of one
-    of the classes in `reject_on` is final at once.
+    A failure is final after `attempts`, for which the queue's are both the default and the upper limit. A worker raises
+    that limit for a constant policy, unless its client has declared it. An error of one of the classes in `reject_on`
+    is final at once.
     """
 
     delay: Duration | Callable[[int, BaseException], Duration]

@@ -39,7 +39,8 @@ class StreamLink(ScriptedLink):
         config = ["idmp-duration", 100, "idmp-maxsize", 100, "replaceby", "job-key"]
         self.always("LEVEL", [12])
         self.always("XINFO GROUPS", [["name", "workers", "lag", 0]])
-        self.always("XINFO CONFIG", [*config, "redeliver", 150, "maxdeliver", 5])
+        self.always("XINFO CONFIG", config)
+        self.policy()
         self.always("XACK", 1)
         self.always("XADD|XREAD|XREVRANGE|XCLAIM", _FROM_STREAMS)
         self.always("XREADGROUP (?!.*MAXCOUNT)", None)  # No task is isolated, and the consumer's history is empty.

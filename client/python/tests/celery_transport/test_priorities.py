@@ -33,8 +33,8 @@ class PrioritiesTest(CeleryTest):
         (stream,) = self.link.streams
         return stream
 
-    def checked_streams(self) -> set[str]:
-        return {request.split()[2] for request in self.link.requests("XINFO GROUPS")}
+    def declared_streams(self) -> set[str]:
+        return {request.split()[3] for request in self.link.requests("MULTI XQUEUE DECLARE")}
 
 
 class OptionsTest(PrioritiesTest):
@@ -54,7 +54,7 @@ class OptionsTest(PrioritiesTest):
         urgency = enum.Enum("urgency", {"LOW": 255}, type=int)
         self.options.update(prefix="shop:", priority_steps=(*urgency, 2, 2))
         self.note.delay("a")
-        self.assertEqual({"shop:celery", "shop:celery:priority-2", "shop:celery:priority-255"}, self.checked_streams())
+        self.assertEqual({"shop:celery", "shop:celery:priority-2", "shop:celery:priority-255"}, self.declared_streams())
 
     def test_ten_steps_besides_0_are_allowed(self) -> None:
         self.options["priority_steps"] = range(11)
@@ -98,7 +98,8 @@ class SendingTest(PrioritiesTest):
     def test_the_first_use_declares_every_step_with_the_arguments_of_its_queue(self) -> None:
         self.options.update(ON_RABBITMQ, queues={"celery": {"attempts": 7}})
         self.note.delay("a")
-        self.assertEqual(["'celery'", "'celery:priority-3'"], [each.split()[2] for each in self.warnings("with 7")])
+        declarations = self.link.requests("MULTI XQUEUE DECLARE .* MAXDELIVER 7")
+        self.assertEqual(["celery", "celery:priority-3"], [each.split()[3] for each in declarations])
 
     def test_a_queue_with_a_limit_has_only_step_0(self) -> None:
         limits = {"a": ("rate", (1, 1)), "b": ("max_in_flight", 2), "c": ("order_by", "key")}
@@ -106,7 +107,7 @@ class SendingTest(PrioritiesTest):
         for queue, (limit, _) in limits.items():
             with self.assertWarnsRegex(UserWarning, f"^quorumlog ignores a task's priority; .*'{queue}' has {limit}"):
                 self.assertEqual(queue, self.stream_of(queue=queue, priority=3))
-        self.assertEqual(set(limits), self.checked_streams())
+        self.assertEqual(set(limits), self.declared_streams())
         self.assertEqual("d:priority-3", self.stream_of(queue="d", priority=3))
 
     def test_the_size_is_the_sum_of_the_readable_steps(self) -> None:

@@ -12,7 +12,7 @@ class SettingsTest(CeleryTest):
     def test_queue_can_be_updated(self) -> None:
         self.options.update(queues={"celery": {"attempts": 7, "keep_dead": 100, "update": True}})
         self.note.delay("a")
-        self.assertRegex(self.link.wait_for("MULTI"), "MAXDELIVER 7 .*XCFGSET celery:dead KEEPLAST 100")
+        self.assertRegex(self.link.wait_for("MULTI"), "UPDATE celery MAXDELIVER 7 KEEPLAST 100")
 
     def test_every_stream_has_the_prefix(self) -> None:
         self.options.update(prefix="shop:", queues={"celery": {"attempts": 7}})
@@ -24,8 +24,8 @@ class SettingsTest(CeleryTest):
         self.stop_worker()
         control = [f"quorumlog-control:shop:{name}" for name in ("celery.pidbox", "reply.celery.pidbox", "celeryev")]
         self.assertCountEqual(["shop:celery", "shop:celery:scheduled", *control], self.link.streams)
-        self.assertEqual([], self.link.requests(r"XINFO \w+ celery"))
-        self.assertTrue(self.warnings("'shop:celery' keeps maxdeliver=5, although it is declared with 7"))
+        self.assertEqual([], self.link.requests(r".*(XINFO|XQUEUE) \w+ celery"))
+        self.assertTrue(self.link.requests("MULTI XQUEUE DECLARE shop:celery MAXDELIVER 7"))
 
     def send_with_settings_for_redis(self) -> None:
         self.options["global_keyprefix"] = "shop"
@@ -60,7 +60,7 @@ class SettingsTest(CeleryTest):
             patch("quorumlog._connection.link.back_off", pauses.append),
             patch("quorumlog._connection.link.time", monotonic=lambda: len(pauses)),
         ):
-            self.link.always("LEVEL|XINFO|XADD", NO_LEADER)
+            self.link.always("LEVEL|XINFO|XADD|MULTI XQUEUE", NO_LEADER)
             self.assertRaisesRegex(OperationalError, "NOLEADER", self.note.delay, "a")
         self.assertEqual(30, len(pauses))
 

@@ -12,7 +12,7 @@ from .._connection.link import Link
 from .._connection.settings import Settings
 from .._producer.awaitables import awaitable
 from .._producer.producer import Producer
-from .._setup.options import UPDATABLE, Options, check_tracking, check_update, warn_of_mistakes
+from .._setup.options import Options, check_options, check_tracking, check_update, warn_of_mistakes
 from .._setup.setup import Setup
 from .._tracked.job_poller import JobPoller
 from .._values.fields import Duration, millis, seconds
@@ -81,7 +81,10 @@ class Jobs:
         update: bool = False,
         lazy: bool = False,
     ) -> Queue:
-        """Creates what a queue lacks. Only `tracked` and `update` change what exists. Other differences are logged.
+        """Creates what a queue lacks.
+
+        An existing queue gets the `order_by`, `max_in_flight`, `rate` and `tracked` that it lacks. If the user may not
+        add them, or if the queue has another order, this raises. Other differences stay, and are logged.
 
         A job whose worker dies, or that fails without a RetryPolicy, is retried after the timeout, by default 30
         seconds, which doubles up to the backoff, by default 10 minutes. After 5 attempts by default, it becomes a dead
@@ -117,10 +120,11 @@ class Jobs:
             **({} if rate is None else {"rate": rate[0], "rate-ms": millis(rate[1])}),
         }
         options = {option: value for option, value in given.items() if value is not None}
-        if update and not options.keys().isdisjoint(UPDATABLE):
+        if update:
             options["update"] = 1
         check_tracking(options)
         check_update(options)
+        check_options(options)
         warn_of_mistakes(name, options)
         if lazy:
             self._declare_later(name, group, options)
@@ -175,7 +179,8 @@ class Jobs:
         thread, unless the handler hangs, or the report or the follow-ups had to wait for room in the cluster.
 
         `retry` and `time_limit` may be functions of the job, which are called once per attempt, and must not be async.
-        They apply unless the job's route has its own.
+        They apply unless the job's route has its own. If a constant policy has more attempts than a queue, the worker
+        raises the queue's, or fails to start without the right to do so. Attempts that this client has declared stay.
 
         `on_dead` is called at least once, on one of the queue's workers, for each job that dies, also by a crash. The
         dead letter stays. After ten failed calls, the worker logs the job and gives it up. The time limit of a call

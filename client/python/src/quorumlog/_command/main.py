@@ -72,14 +72,14 @@ def _run_worker(options: Namespace) -> int:
 
 
 def _client_from_variables(options: Namespace) -> Jobs:
-    """It adopts the lazy declarations of the handler's module, because a queue keeps the options of its creation."""
+    """It adopts the declarations of the handler's module, because a queue keeps most options of its creation."""
     try:
         jobs = Jobs()
     except (OSError, ValueError) as error:
         raise ValueError(f"{error}; check QUORUMLOG_SERVERS and the other QUORUMLOG_ variables") from error
     for value in list(vars(module_of(options.handler)).values()):
         if issubclass(type(value), (Jobs, Queue)):  # isinstance would load lazy objects.
-            jobs._setup.adopt_lazy(value._setup)
+            jobs._setup.adopt(value._setup)
     return jobs
 
 

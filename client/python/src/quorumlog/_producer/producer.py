@@ -6,7 +6,8 @@ from collections.abc import Awaitable, Sequence
 from typing import Any, NamedTuple
 
 from .._connection.link import Link, checked
-from .._setup.setup import Setup, missing
+from .._setup.queue_command import missing
+from .._setup.setup import Setup
 from .._values.errors import JobsError, has_code, send_error
 from .._values.fields import Command, NewJob
 from .awaited_sends import AwaitedSends

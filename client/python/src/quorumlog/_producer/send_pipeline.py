@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._connection.link import Link
-from .._setup.setup import Setup, missing
+from .._setup.queue_command import missing
+from .._setup.setup import Setup
 from .._values.errors import JobsError, UnsafeRepeatError, has_code
 from .._values.fields import Command, NewJob
 from .producer_names import Name, ProducerNames, last_safe_repeat

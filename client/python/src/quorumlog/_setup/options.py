@@ -1,17 +1,15 @@
 """Checks the options of a declaration, and fills in their defaults."""
 
 from collections.abc import Mapping
-from typing import Any
 
 from .._values.errors import JobsError
 from .._values.fields import DEAD_SUFFIX
 from .._values.log import log
 
-DEFAULT_TIMEOUT_MS = 30_000
-DEFAULT_BACKOFF_MS = 600_000
+_DEFAULT_TIMEOUT_MS = 30_000
+_DEFAULT_BACKOFF_MS = 600_000
 
-OF_RETRIES = ("redeliver", "backoff", "maxdeliver")
-UPDATABLE = (*OF_RETRIES, "keeplast")
+UPDATABLE = ("redeliver", "backoff", "maxdeliver", "keeplast")
 
 # The values that were given, under the names that the cluster reports them with. "tracked" and "update" are flags.
 Options = Mapping[str, str | int]
@@ -46,15 +44,14 @@ def check_update(options: Options) -> None:
     if kept < 0:
         raise ValueError(f"keep_dead must not be negative, but is {kept}")
     if "update" in options:
-        check_options(options)
         for name, argument in (("redeliver", "timeout"), ("maxdeliver", "attempts")):
             if not str(options.get(name, 1)).isdecimal() or int(options.get(name, 1)) == 0:
                 raise ValueError(f"with update, {argument} must be positive, but is {options[name]!r}")
 
 
 def with_defaults(options: Options) -> Options:
-    timeout = int(options.get("redeliver", DEFAULT_TIMEOUT_MS))
-    return {"redeliver": timeout, "backoff": max(DEFAULT_BACKOFF_MS, timeout), "maxdeliver": 5, **options}
+    timeout = int(options.get("redeliver", _DEFAULT_TIMEOUT_MS))
+    return {"redeliver": timeout, "backoff": max(_DEFAULT_BACKOFF_MS, timeout), "maxdeliver": 5, **options}
 
 
 def backoff_mistake(queue: str, options: Options) -> str | None:
@@ -75,11 +72,3 @@ def warn_of_mistakes(queue: str, options: Options) -> None:
         log.warning("%s", mistake)
     if queue.endswith(DEAD_SUFFIX):
         log.warning("a worker of %r can delete the dead letters that it handles; use the option on_dead instead", queue)
-
-
-def log_difference(queue: str, name: str, wanted: str | int, actual: dict[str, Any]) -> None:
-    value = setting_text(actual.get(name, b"off"))
-    if value != str(wanted):
-        remedy = "queue create, or with the option update" if name in UPDATABLE else "queue create"
-        message = "the queue %r keeps %s=%s, although it is declared with %s; change it with %s"
-        log.warning(message, queue, name, value, wanted, remedy)

@@ -1,25 +1,20 @@
-"""Creates queues, and checks their settings. Each method makes one attempt."""
+"""Declares and opens queues, and checks their settings. Each method makes one attempt."""
 
 import math
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from functools import partial
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal
 
 from .._connection.link import Link, T
-from .._values.errors import ErrorKind, JobsError, has_code
-from .._values.fields import DEAD_SUFFIX, KEY, TIME, Command, as_map, scheduled_stream
-from .._values.log import log
+from .._values.errors import ErrorKind, JobsError
+from .._values.fields import KEY, TIME, as_map, scheduled_stream
 from .key_cancellation import KeyCancellation
-from .options import OF_RETRIES, Options, backoff_mistake, check_options, log_difference, setting_text, with_defaults
-from .queue_update import QueueUpdate
-from .read_ahead import ReadAhead
+from .options import Options, setting_text
+from .queue_command import QueueCommand, missing, send, send_all
 
 REFRESH = 60
 _MAX_REMEMBERED = 10_000
-_OUTSIDE_GROUP = ("trimacked", "tracked", "jobs-maxage", "keeplast", "update")
-_OUTSIDE_POLICY = ("rate", "rate-ms", *_OUTSIDE_GROUP)
 
 Overlap = Literal["allow", "skip-if-waiting", "skip-if-unfinished"]
 
@@ -43,17 +38,6 @@ class Policy:
         return max(self.timeout, min(doubled, self.backoff))
 
 
-def missing(stream: str, queue: str) -> JobsError:
-    return JobsError(
-        f"the stream {stream!r} does not exist; declare the queue, or run: queue create {queue} --scheduled",
-        kind="missing",
-    )
-
-
-def _several_groups(queue: str, groups: list[str]) -> JobsError:
-    return JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name one of them")
-
-
 def unless(kind: ErrorKind, request: Callable[[], T]) -> T | None:
     try:
         return request()
@@ -70,7 +54,7 @@ def _check_purpose(queue: str, config: dict[str, Any]) -> None:
         raise JobsError(f"the stream {stream!r} serves another purpose; delete it, or give the queue another name")
 
 
-def _policy(queue: str, group: str, config: Mapping[str, Any]) -> Policy:
+def policy_of(queue: str, group: str, config: Mapping[str, Any]) -> Policy:
     return Policy(
         queue,
         group,
@@ -82,50 +66,26 @@ def _policy(queue: str, group: str, config: Mapping[str, Any]) -> Policy:
     )
 
 
-def declared_policy(queue: str, group: str | None, options: Options) -> Policy:
-    """Returns the policy of a new group with these options."""
-    return _policy(queue, group or "workers", {**with_defaults(options), "deadletter": queue + DEAD_SUFFIX})
+def _worker_policy(queue: str, reply: dict[str, Any]) -> Policy:
+    group, config = setting_text(reply["group"]), as_map(reply["policy"])
+    if not config["redeliver"] or not config["maxdeliver"]:
+        remedy = f"queue create {queue} --group {group} --timeout 30s --attempts 5"
+        raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
+    return policy_of(queue, group, config)
 
 
-def _new_group(queue: str, group: str, options: Options) -> list[Command]:
-    check_options(options)
-    if mistake := backoff_mistake(queue, options):
-        raise JobsError(mistake)
-    policy = with_defaults(options)
-    words = [word for option in policy.items() if option[0] not in _OUTSIDE_POLICY for word in option]
-    commands: list[Command] = [
-        ["XGROUP", "CREATE", queue, group, 0, "MKSTREAM"],
-        ["XGROUP", "POLICY", queue, group, *words, "DEADLETTER", queue + DEAD_SUFFIX],
-    ]
-    if "rate" in options:
-        commands.append(["XGROUP", "RATE", queue, group, options["rate"], options["rate-ms"]])
-    return commands
-
-
-def _new_tracking(queue: str, groups: list[str], options: Options) -> list[Command]:
-    if len(groups) > 1:
-        raise JobsError(f"the queue {queue!r} has {len(groups)} consumer groups; name the one that runs tracked jobs")
-    outcomes = queue + ":outcomes"
-    commands: list[Command] = [["XCFGSET", queue, "JOBS", groups[0], scheduled_stream(queue), outcomes]]
-    if "jobs-maxage" in options:
-        commands.append(["XCFGSET", outcomes, "MAXAGE", options["jobs-maxage"]])
-    return commands
-
-
-class _Effect(NamedTuple):
-    group: str | None
-    is_tracked: bool
-    updates: tuple[tuple[str, str | int], ...]
+def _declaration(queue: str, group: str | None, options: Options) -> QueueCommand:
+    given = [option for option in options.items() if option[0] != "update"]
+    return QueueCommand("UPDATE" if "update" in options else "DECLARE", queue, group, (*given, ("scheduled", 1)))
 
 
 class Setup:
     def __init__(self, link: Link) -> None:
         self._link = link
-        self._reads = ReadAhead(link)
         self.key_cancellation = KeyCancellation(link)
         self._known: dict[str, tuple[float, dict[str, Any]]] = {}
-        # The pending declarations by queue, and then by what each can change after an earlier one.
-        self._lazy: dict[str, dict[_Effect, Options]] = {}
+        self._lazy: dict[str, dict[QueueCommand, None]] = {}  # Each queue has an ordered set of pending declarations.
+        self._capped: set[tuple[str, str]] = set()  # The queues and groups that were declared with attempts.
 
     def checked(self, queue: str, is_scheduled: bool) -> dict[str, Any]:
         """Returns the settings of the queue, or of its stream for scheduled jobs, if that is usable."""
@@ -134,7 +94,7 @@ class Setup:
         read_at, config = self._known.get(stream, (0, {}))
         if config and time.monotonic() - read_at < REFRESH:
             return config
-        config = self._config(stream)
+        config = as_map(unless("missing", lambda: self._link.call("XINFO", "CONFIG", stream)))
         if not config:
             raise missing(stream, queue)
         if is_scheduled:
@@ -152,157 +112,53 @@ class Setup:
     def group(self, queue: str, group: str | None) -> str:
         """Checks the queue, and returns the named group, or else its only one."""
         self.checked(queue, False)
-        groups = self.groups(queue) if group is None else [group]
-        if not groups:
-            raise JobsError(f"the queue {queue!r} has 0 consumer groups; declare it", kind="missing")
-        if len(groups) > 1:
-            raise _several_groups(queue, groups)
-        return groups[0]
-
-    def policies(self, groups_by_queue: Mapping[str, str | None]) -> list[Policy]:
-        try:
-            self._read_ahead(list(groups_by_queue))
-            return [self.policy(queue, group) for queue, group in groups_by_queue.items()]
-        finally:
-            self._reads.clear()
-
-    def _read_ahead(self, queues: list[str]) -> None:
-        of_streams: list[Command] = []
-        for queue in queues:
-            of_streams += [["XINFO", "CONFIG", queue], ["XINFO", "GROUPS", queue]]
-            if self._lazy.get(queue):
-                of_streams.append(["XINFO", "CONFIG", scheduled_stream(queue)])
-        self._reads.fetch(of_streams)
-        of_groups: list[Command] = []
-        for queue in queues:
-            for group in unless("missing", partial(self.groups, queue)) or ():
-                of_groups.append(["XINFO", "CONFIG", queue, group])
-                if any("rate" in options for options in self._lazy.get(queue, {}).copy().values()):
-                    of_groups.append(["XINFO", "WAITING", queue, group, "FULL"])
-        self._reads.fetch(of_groups)
-
-    def policy(self, queue: str, named_group: str | None) -> Policy:
-        group = self.group(queue, named_group)
-        policy = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
-        if not policy["redeliver"] or not policy["maxdeliver"]:
-            remedy = f"queue create {queue} --group {group} --timeout 30s --attempts 5"
-            raise JobsError(f"a worker needs a group with REDELIVER and DEADLETTER; run: {remedy}")
-        return _policy(queue, group, policy)
-
-    def declare_later(self, queue: str, group: str | None, options: Options) -> None:
-        check_options(options)
-        effect = _Effect(group, "tracked" in options, tuple(options.items()) if "update" in options else ())
-        self._lazy.setdefault(queue, {}).setdefault(effect, options)
-
-    def adopt_lazy(self, other: "Setup") -> None:
-        """Copies another client's pending declarations."""
-        for queue, pending in other._lazy.copy().items():
-            self._lazy[queue] = pending | self._lazy.get(queue, {})
-
-    def declare_if_lazy(self, queue: str) -> None:
-        """Several threads may declare a queue at once, as several processes may."""
-        pending = self._lazy.get(queue)
-        if pending:
-            for effect, options in pending.copy().items():
-                self.declare(queue, effect.group, options)
-                pending.pop(effect, None)
-
-    def declare(self, queue: str, named_group: str | None, options: Options) -> None:
-        """Creates what is missing, as far as the user may see that."""
-        update = QueueUpdate(self._reads, queue, options)
-        settings = self._config(queue)
-        groups = self._visible_groups(queue, options, update) if settings else []
-        commands = [] if groups is None else self._plan_group(queue, named_group, groups, options, update)
-        config = unless("forbidden", lambda: self._config(scheduled_stream(queue)))
-        # After DEL, a scheduled job creates the stream again, but without its settings.
-        was_deleted = config and groups == [] and "trimacked" not in settings
-        if not settings or was_deleted:
-            commands.append(["XCFGSET", queue, "TRIMACKED", options.get("trimacked", 0)])
-        elif "trimacked" in options:
-            log_difference(queue, "trimacked", options["trimacked"], settings)
-        if config:
-            _check_purpose(queue, config)
-        elif config is not None:
-            commands.append(["XCFGSET", scheduled_stream(queue), "SCHEDULE", TIME, queue, "REPLACEBY", KEY])
-        tracking = self._tracking(queue, [named_group] if named_group else groups, options, settings)
-        if self._create(queue, commands, tracking, update):
-            update.log_changes()
-            if tracking:
-                log.info("the queue %r now tracks jobs", queue)
-        else:
-            self.declare(queue, named_group, options)
-        if "tracked" in options or "jobs-group" in settings:
-            self.key_cancellation.note_tracked(queue)
-
-    def _visible_groups(self, queue: str, options: Options, update: QueueUpdate) -> list[str] | None:
-        """Returns None if the user may not list them. An update must not be skipped for that reason."""
-        try:
-            return self.groups(queue)
-        except JobsError as error:
-            if error.kind != "forbidden":
-                raise
-            if "update" in options:
-                raise update.with_remedy(error) from error
-            return None
-
-    def _plan_group(
-        self, queue: str, named_group: str | None, groups: list[str], options: Options, update: QueueUpdate
-    ) -> list[Command]:
-        """Returns the commands that create a missing group. The changes to an existing one go to the update."""
-        group = named_group or (groups[0] if groups else "workers")
-        if group not in groups:
-            update.plan_new_group()
-            return _new_group(queue, group, options)
-        if named_group or len(groups) == 1:
-            policy = as_map(self._reads.call("XINFO", "CONFIG", queue, group))
-            self._log_differences(queue, group, options, policy)
-            update.plan_existing_group(group, policy)
-        elif "update" in options:
-            raise _several_groups(queue, groups)
-        return []
-
-    def _tracking(
-        self, queue: str, groups: list[str] | None, options: Options, settings: dict[str, Any]
-    ) -> list[Command]:
-        """Returns the commands that turn tracking on, if it is wanted and off."""
-        if "tracked" not in options:
-            return []
-        if "jobs-group" in settings:
-            if groups and len(groups) == 1:
-                log_difference(queue, "jobs-group", groups[0], settings)
-            if "jobs-maxage" in options:
-                log_difference(queue, "jobs-maxage", options["jobs-maxage"], settings)
-            return []
-        return _new_tracking(queue, groups or ["workers"], options)
-
-    def _create(self, queue: str, commands: list[Command], tracking: list[Command], update: QueueUpdate) -> bool:
-        """Returns False if another process has created the group first. With XREQUIRE, nothing has run then."""
-        if not commands and not tracking and not update.commands:
-            return True
-        self._reads.forget(queue)
-        try:
-            self._link.transaction([*commands, *update.commands, *tracking, ["XREQUIRE", queue]])
-        except JobsError as error:
-            if has_code(error, "BUSYGROUP"):
-                return False
-            if tracking and error.kind == "forbidden":
-                remedy = f"grant manage on {queue} and {queue}:*, or run: queue create {queue} --tracked"
-                raise JobsError(f"{error}; to turn tracking on, {remedy}", kind="forbidden") from error
-            if update.commands and error.kind == "forbidden":
-                raise update.with_remedy(error) from error
-            raise
-        return True
-
-    def _config(self, stream: str) -> dict[str, Any]:
-        return as_map(unless("missing", lambda: self._reads.call("XINFO", "CONFIG", stream)))
+        if group is not None:
+            return group
+        (reply,) = send_all(self._link, [QueueCommand("OPEN", queue, None)])
+        return setting_text(reply["group"])
 
     def groups(self, queue: str) -> list[str]:
-        return [setting_text(as_map(group)["name"]) for group in self._reads.call("XINFO", "GROUPS", queue)]
+        return [setting_text(as_map(group)["name"]) for group in self._link.call("XINFO", "GROUPS", queue)]
 
-    def _log_differences(self, queue: str, group: str, options: Options, policy: dict[str, Any]) -> None:
-        actual = dict(policy)
-        if "rate" in options:
-            actual |= as_map(self._reads.call("XINFO", "WAITING", queue, group, "FULL"))
-        for name, wanted in options.items():
-            if name not in _OUTSIDE_GROUP and not ("update" in options and name in OF_RETRIES):
-                log_difference(queue, name, wanted, actual)
+    def policies(self, groups_by_queue: Mapping[str, str | None]) -> list[Policy]:
+        self.declare_if_lazy(*groups_by_queue)
+        replies = send_all(self._link, [QueueCommand("OPEN", *each) for each in groups_by_queue.items()])
+        return [_worker_policy(*each) for each in zip(groups_by_queue, replies, strict=True)]
+
+    def allow_attempts(self, policy: Policy, attempts: int) -> Policy:
+        """Raises the group's limit, unless this client has declared one, which `update` would restore at each start."""
+        if attempts <= policy.attempts or (policy.queue, policy.group) in self._capped:
+            return policy
+        command = QueueCommand("OPEN", policy.queue, policy.group, (("mindeliver", attempts),))
+        return _worker_policy(policy.queue, send(self._link, command))
+
+    def declare_later(self, queue: str, group: str | None, options: Options) -> None:
+        declaration = _declaration(queue, group, options)
+        pending = self._lazy.setdefault(queue, {})
+        if declaration.mode == "UPDATE":
+            pending.pop(declaration, None)  # The latest update must run last.
+        pending[declaration] = None
+
+    def adopt(self, other: "Setup") -> None:
+        """Copies another client's pending declarations, and respects the attempts that it has declared."""
+        for queue, pending in other._lazy.copy().items():
+            self._lazy[queue] = pending | self._lazy.get(queue, {})
+        self._capped |= other._capped
+
+    def declare_if_lazy(self, *queues: str) -> None:
+        """Several threads may declare a queue at once, as several processes may."""
+        while oldest := [each for queue in queues for each in list(self._lazy.get(queue, ()))[:1]]:
+            for declaration, reply in zip(oldest, send_all(self._link, oldest), strict=True):
+                self._on_declared(declaration, reply)
+                self._lazy[declaration.queue].pop(declaration, None)
+
+    def declare(self, queue: str, group: str | None, options: Options) -> None:
+        declaration = _declaration(queue, group, options)
+        self._on_declared(declaration, send(self._link, declaration))
+
+    def _on_declared(self, declaration: QueueCommand, reply: dict[str, Any]) -> None:
+        options = dict(declaration.options)
+        if "maxdeliver" in options and "group" in reply:
+            self._capped.add((declaration.queue, setting_text(reply["group"])))
+        if "tracked" in options:
+            self.key_cancellation.note_tracked(declaration.queue)

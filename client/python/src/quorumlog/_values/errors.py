@@ -106,9 +106,13 @@ def _code_of(message: str) -> str:
     return message.removeprefix(_ABORTED).partition(" ")[0]
 
 
-def _kind_of(message: str) -> ErrorKind:
+def reason_of(error: JobsError | str) -> str:
     # redis-py removes the code ERR, except in the reason for aborting a transaction.
-    text = message.removeprefix(_ABORTED).removeprefix("ERR ")
+    return str(error).removeprefix(_ABORTED).removeprefix("ERR ")
+
+
+def _kind_of(message: str) -> ErrorKind:
+    text = reason_of(message)
     if text.startswith(("no such key", "The XGROUP subcommand requires the key")):
         return "missing"
     code = _code_of(message)

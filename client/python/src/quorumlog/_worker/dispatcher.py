@@ -42,6 +42,11 @@ class Dispatcher:
     def has_handler_for(self, job: Job) -> bool:
         return self._router is None or self._router._route_of(job) is not None
 
+    def most_attempts(self) -> int:
+        """Returns the most that a constant policy names, or 0."""
+        retries = [options.constant_retry for options in self._all_options()]
+        return max((retry.attempts or 0 for retry in retries if retry is not None), default=0)
+
     def check_attempts(self, policy: Policy) -> None:
         """Warns of the constant policies with more attempts than the queue allows."""
         for options in self._all_options():

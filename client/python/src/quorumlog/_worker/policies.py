@@ -17,6 +17,7 @@ class Policies:
         self._groups_by_queue = groups_by_queue
         self._read_at = -math.inf
         self.before_first_read: Callable[[list[Policy]], None] = lambda policies: None  # It is repeated if it raises.
+        self.least_attempts = 0  # Only the first refresh demands them, so that an operator can lower the limit.
         self.are_of_dead_letters = isinstance(setup, DeadLetterGroups)
         self.queues = list(groups_by_queue)
         self.by_queue: dict[str, Policy] = {}
@@ -36,6 +37,8 @@ class Policies:
         if any(policy.group != policies[0].group for policy in policies):
             raise JobsError(f"the groups of {self.queues} have different names; start a worker for each name")
         if not self.by_queue:
+            if isinstance(self._setup, Setup):
+                policies = [self._setup.allow_attempts(policy, self.least_attempts) for policy in policies]
             self.before_first_read(policies)
         shortest_timeout = min(policy.timeout for policy in policies)
         self.renewal_interval = min(1, shortest_timeout / _RENEWALS_PER_TIMEOUT)

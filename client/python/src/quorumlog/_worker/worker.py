@@ -106,6 +106,7 @@ class Worker:
             raise RuntimeError("a worker can be started only once")
         self._loop = loop
         self._dispatcher = self._new_dispatcher(handler, self._options)
+        self._receiver.policies.least_attempts = self._dispatcher.most_attempts()
         if self._options.fails_when_hung:
             self._dispatcher.require_time_limit()
         try:
@@ -138,7 +139,7 @@ class Worker:
             self._start_dead_job_worker(self._options.on_dead, policies[0].group)
 
     def _start_dead_job_worker(self, on_dead: Handler, group: str) -> None:
-        groups = DeadLetterGroups(self._receiver.setup, self._receiver.link, group)
+        groups = DeadLetterGroups(self._receiver.link, group)
         worker = Worker(self._queues, self._options.for_dead_jobs(), groups)
         worker._precedes_exit = self._precedes_exit
         worker._dispatcher = self._new_dispatcher(on_dead, worker._options)

@@ -109,7 +109,7 @@ class Queues:
         """Works like the CLI's queue purge, and also drops the scheduled tasks."""
         queue = target.name
         ask = target._link.ask
-        group = target._link.retry(lambda: target._setup.policy(queue, target._group)).group
+        group = target._link.retry(lambda: target._setup.group(queue, target._group))
         before = as_map(ask("XINFO", "WAITING", queue, group, "FULL"))
         ask("XGROUP", "PAUSE", queue, group)
         try:

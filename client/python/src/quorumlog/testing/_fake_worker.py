@@ -55,6 +55,7 @@ class FakeWorker(Worker):
     def _launch(self) -> None:
         self._pid = os.getpid()
         for queue in self._queues:
+            self._recorder.allow_attempts(queue.name, self._dispatcher.most_attempts())
             self._dispatcher.check_attempts(self._recorder.policy(queue.name))
         with self._recorder.lock:
             self._started.append(self)

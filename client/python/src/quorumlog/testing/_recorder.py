@@ -3,21 +3,20 @@
 import threading
 from collections import defaultdict, deque
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 
 from .._connection.link import Link
-from .._setup.options import Options, check_options
-from .._setup.queue_update import updated_policy
-from .._setup.setup import Policy, declared_policy
+from .._setup.options import Options, with_defaults
+from .._setup.setup import Policy, policy_of
 from .._tracked.remedies import not_tracked
 from .._tracked.submission import NewTrackedJob
 from .._values.errors import ErrorKind, JobsError, send_error
-from .._values.fields import NewJob, millis
+from .._values.fields import DEAD_SUFFIX, NewJob
 from .._values.job import Job
 from .._values.reasons import describe, with_details
 from .._values.stacks import stack_of
 from .._worker.report import Report
+from ._declarations import has_strict_order, redeclared
 from ._recording import RecordedJob
 from ._tracked_recording import TrackedRecording
 
@@ -31,43 +30,41 @@ class Recorder:
         self.ordered_queues: set[str] = set()
         self._link = link
         self._recordings: defaultdict[str, TrackedRecording] = defaultdict(TrackedRecording)
-        self._policies: dict[str, Policy] = {}
-        self._kept_dead: dict[str, int] = {}
+        self._options: dict[str, Options] = {}
+        self._capped: set[str] = set()  # The queues that were declared with attempts.
         self._failures: deque[ErrorKind] = deque()
         self._planned_timeouts = 0
         self._skipped_time = timedelta()
 
     def declare(self, name: str, group: str | None, options: Options) -> None:
-        check_options(options)
-        if name not in self._policies:
-            self._policies[name] = declared_policy(name, group, options)
-            self._keep_dead(name, options)
-        elif "update" in options:
-            self._update_policy(name, options)
-            self._keep_dead(name, options)
+        if name in self._options:
+            stored = redeclared(name, self._options[name], options)
+        else:
+            stored = with_defaults({**options, "group": group or "workers"})
+        self._options[name] = stored
+        self.trim_dead(name)
+        if "maxdeliver" in options:
+            self._capped.add(name)
         if "tracked" in options:
             self.tracked_queues.add(name)
-        if "orderby" in options or (options.get("maxpending") == 1 and "unordered" not in options):
+        if "orderby" in stored or has_strict_order(stored):
             self.ordered_queues.add(name)
 
-    def _update_policy(self, queue: str, options: Options) -> None:
-        old = self._policies[queue]
-        settings = {"redeliver": millis(old.timeout), "backoff": millis(old.backoff), "maxdeliver": old.attempts}
-        new = declared_policy(queue, old.group, updated_policy(queue, settings, options))
-        self._policies[queue] = replace(new, is_limited=old.is_limited)
-
-    def _keep_dead(self, queue: str, options: Options) -> None:
-        if "keeplast" in options:
-            self._kept_dead[queue] = int(options["keeplast"])
-            self.trim_dead(queue)
+    def allow_attempts(self, queue: str, attempts: int) -> None:
+        if attempts > self.policy(queue).attempts and queue not in self._capped:
+            self._options[queue] = {**self._options_of(queue), "maxdeliver": attempts}
 
     def trim_dead(self, queue: str) -> None:
         with self.lock:
-            if queue in self._kept_dead:
-                self.recording(queue).trim_dead(self._kept_dead[queue], self.now())
+            if (kept := self._options_of(queue).get("keeplast")) is not None:
+                self.recording(queue).trim_dead(int(kept), self.now())
 
     def policy(self, queue: str) -> Policy:
-        return self._policies.get(queue) or declared_policy(queue, None, {})
+        options = self._options_of(queue)
+        return policy_of(queue, str(options["group"]), {**options, "deadletter": queue + DEAD_SUFFIX})
+
+    def _options_of(self, queue: str) -> Options:
+        return self._options.get(queue) or with_defaults({"group": "workers"})
 
     def recording(self, queue: str) -> TrackedRecording:
         return self._recordings[queue]
