@@ -38,7 +38,11 @@ export class JobType<T, Received = T> {
 
 /** How a handler's failures are retried. It changes neither the queue's timeout, nor what happens after a crash. */
 export interface RetryPolicy {
-    /** A failure of this attempt is final. The queue's attempts are both the default and the upper limit. */
+    /**
+     * A failure of this attempt is final. The queue's attempts are both the default and the upper limit. For a constant
+     * policy, a worker raises that limit, or fails to start without the right to do so. A limit that its client has
+     * declared stays.
+     */
     attempts?: number | undefined;
     /** The first delay, which doubles with each attempt. A function returns the delay after a failed attempt. */
     delay: number | ((attempt: number, error: unknown) => number);
@@ -239,8 +243,8 @@ export interface WorkerOptions extends HandlerOptions {
 export class Jobs {
     constructor(options?: ConnectionOptions);
     /**
-     * Creates what a queue lacks. Without the option update, it changes nothing that exists, except to add tracking, and
-     * logs a difference.
+     * Creates what a queue lacks. An existing queue gets the orderBy, maxInFlight, rate and tracking that it lacks. If
+     * the user may not add them, or if the queue has another order, this fails. Other differences stay, and are logged.
      */
     declare(name: string, options?: QueueOptions & {lazy?: false}): Promise<Queue>;
     /** Returns the queue at once, and not as a promise. This client declares it at the first use of its name. */

@@ -9,7 +9,6 @@ const IMPORT = new JobType('import');
 const TYPED = ['job-type', 'import', 'data', '1'];
 /** It excludes the check of onDead's right. */
 const REPORTS = '(XACK|XNACK|XJOB|MULTI XACK)(?!.* 0-0$)';
-const DEAD_GROUP = 'XINFO CONFIG mail:dead on-dead:workers';
 
 const fail = () => Promise.reject(new Error('boom'));
 
@@ -31,12 +30,10 @@ function retrying(t, ...middleware) {
     }
 
     link.policy('deadletter', 'mail:dead');
-    link.always(DEAD_GROUP, ['redeliver', 150]);
     setAttempt(1);
     return {...parts, setAttempt, deliver, deliverLetter};
 }
 
-exports.DEAD_GROUP = DEAD_GROUP;
 exports.fail = fail;
 exports.IMPORT = IMPORT;
 exports.REPORTS = REPORTS;

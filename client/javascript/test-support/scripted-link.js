@@ -22,6 +22,15 @@ const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
 const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
 
 /**
+ * A reply of XQUEUE.
+ * @param {unknown[]} settings of the policy
+ */
+function opened(...settings) {
+    const policy = ['redeliver', 150, 'maxdeliver', 5, ...settings];
+    return ['differences', [], 'group', 'workers', 'policy', policy, 'ondead-policy', ['redeliver', 150]];
+}
+
+/**
  * A tracked job with the key k, whose message's ID starts with its serial.
  * @param {string} state
  * @param {string[]} [fields] for a full record
@@ -66,9 +75,9 @@ class ScriptedLink {
         this.always('XINFO GROUPS', [['name', 'workers']]);
         this.always('XINFO CONFIG', ['idmp-duration', 100, 'idmp-maxsize', 2]);
         this.always('XINFO CONFIG mail:scheduled', ['idmp-duration', 100, 'idmp-maxsize', 2, 'replaceby', 'job-key']);
-        this.policy();
         this.always('XADD', '1-0');
         this.always('MULTI', ['1-0', '2-0']);
+        this.policy();
         this.always('XACK|XNACK|XGROUP|XJOBDONE|XJOBPROGRESS', 1);
         this.always('XPENDING', []);
         this.always('XCLAIM', ['1-0', '2-0']);
@@ -92,6 +101,8 @@ class ScriptedLink {
     /** @param {unknown[]} settings */
     policy(...settings) {
         this.always('XINFO CONFIG \\w+ workers', ['redeliver', 150, 'maxdeliver', 5, ...settings]);
+        this.always('XQUEUE OPEN', opened(...settings));
+        this.always('MULTI XQUEUE', [opened(...settings)]);
     }
 
     /** @param {string} id */
@@ -211,6 +222,7 @@ function scripted(t, ...middleware) {
 exports.delivery = delivery;
 exports.FIELDS = FIELDS;
 exports.LOST_REPLY = LOST_REPLY;
+exports.opened = opened;
 exports.record = record;
 exports.RELEASED = RELEASED;
 exports.REPORTS = REPORTS;

@@ -4,10 +4,11 @@
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {JobRouter, JobsError} = require('../src/index.js');
-const {DEAD_GROUP, fail, IMPORT, REPORTS, retrying, TYPED} = require('../test-support/retries.js');
-const {delivery, LOST_REPLY, until, wait} = require('../test-support/scripted-link.js');
+const {fail, IMPORT, REPORTS, retrying, TYPED} = require('../test-support/retries.js');
+const {delivery, LOST_REPLY, opened, until, wait} = require('../test-support/scripted-link.js');
 
 const ACKNOWLEDGED = 'XACK mail:dead on-dead:workers 1-0';
+const DEAD_GROUP = 'MULTI XQUEUE OPEN mail GROUP workers ONDEAD';
 const DEAD_READ = 'XREADGROUP GROUP on-dead';
 const NO_GROUP = new JobsError('NOGROUP no');
 const NO_RIGHT = new JobsError('NOPERM no');
@@ -101,45 +102,37 @@ test('no letter is read while the process runs an isolated job', async t => {
 
 test('the group exists before the first job is read, also after an outage', async t => {
     const {link, newWorker} = retrying(t);
-    link.always(DEAD_GROUP, NO_GROUP);
     link.always('MULTI', LOST_REPLY);
     await newWorker({onDead: fail}).start(fail);
     await link.waitForMore('MULTI', 2);
     assert.deepEqual(link.requests('XREADGROUP'), []);
-    assert.match(
-        link.requests('MULTI')[2],
-        /CREATE mail:dead on-dead:workers \$ .* REDELIVER 150 BACKOFF 600000; XREQ/,
-    );
-    link.always('MULTI', new JobsError('BUSYGROUP exists'));
+    assert.equal(link.requests('MULTI')[2], `${DEAD_GROUP} $`);
+    link.always('MULTI', [opened()]);
     await link.waitFor(DEAD_READ);
 });
 
 test('a cluster that is too full for the group still has its jobs run', async t => {
     const {link, newWorker, deliver} = retrying(t);
-    link.always(DEAD_GROUP, NO_GROUP);
     link.always('MULTI', new JobsError('OOM full'));
     link.once('XREVRANGE', [['5-0', []]]);
     deliver();
     const worker = await newWorker({onDead: fail}).start(() => {});
     assert.equal(await link.waitFor(REPORTS), 'XACK mail workers 1-0');
     await until(() => worker.problem === 'OOM full');
-    assert.match(link.requests('MULTI')[1], /on-dead:workers 5-0 MKSTREAM/);
+    assert.equal(link.requests('MULTI')[1], `${DEAD_GROUP} 5-0`);
 });
 
 /** @type {[string, unknown, RegExp][]} */
 const REFUSALS = [
-    ['XINFO CONFIG mail:dead$', ['trimacked', 0], /xcfgset mail:dead trimacked off/],
-    ['XINFO CONFIG mail workers', ['redeliver', 1, 'maxdeliver', 1, 'deadletter', 'all'], /sends them to 'all'/],
-    [DEAD_GROUP, ['redeliver', 0], /lacks REDELIVER.*queue create mail --group workers --on-dead/],
+    [DEAD_GROUP, new JobsError('CONFLICT it has TRIMACKED'), /CONFLICT it has TRIMACKED/],
     ['XACK mail:dead', NO_RIGHT, /needs consume on mail:dead/],
 ];
 for (const [request, reply, message] of REFUSALS) {
     test(`the start fails with ${message}`, async t => {
         const {link, newWorker} = retrying(t);
-        link.always(DEAD_GROUP, NO_GROUP);
         link.always(request, reply);
         await assert.rejects(newWorker({onDead: fail}).start(fail), message);
-        assert.deepEqual(link.requests('MULTI|XREADGROUP'), []);
+        assert.deepEqual(link.requests('XREADGROUP'), []);
     });
 }
 
@@ -159,12 +152,11 @@ test('a later refusal is only a problem, and a deleted group is created again at
     const {link, newWorker, deliver} = retrying(t);
     const worker = await newWorker({onDead: fail}).start(() => {});
     await link.waitFor(DEAD_READ);
-    link.always(DEAD_GROUP, NO_GROUP);
     link.always('MULTI', NO_RIGHT);
     link.once(DEAD_READ, NO_GROUP);
-    await until(() => /--on-dead/.test(String(worker.problem)));
+    await until(() => worker.problem === 'NOPERM no');
     deliver();
     assert.equal(await link.waitFor(REPORTS), 'XACK mail workers 1-0');
     assert.equal(worker.state, 'waiting');
-    assert.match(link.requests('MULTI')[0], /on-dead:workers 0 MKSTREAM/);
+    assert.equal(link.requests('MULTI').at(-1), `${DEAD_GROUP} 0`);
 });

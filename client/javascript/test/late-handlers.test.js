@@ -164,7 +164,6 @@ test('after close, a job is renewed until its handler returns, with its attempt 
         },
     );
     jobs.declare('lazy', {lazy: true});
-    link.always('XINFO CONFIG lazy:scheduled', new JobsError('ERR no such key'));
     const job = await closeDuringRun();
     const reads = link.requests('XREADGROUP').length;
     const closedAtFirst = closedLinks.size;
@@ -176,7 +175,7 @@ test('after close, a job is renewed until its handler returns, with its attempt 
     await until(() => closedLinks.size === closedAtFirst + 3);
     assert.match(String(link.requests(REPORTS)), /^MULTI XACK mail workers IFOWNER c1 1-0; XADD lazy /);
     assert.deepEqual(outcomes, ['done']);
-    assert.equal(link.requests('MULTI XCFGSET lazy:scheduled').length, 1);
+    assert.equal(link.requests('MULTI XQUEUE DECLARE lazy').length, 1);
     assert.deepEqual(link.requests('XGROUP DELCONSUMER'), ['XGROUP DELCONSUMER mail workers c1']);
     assert.equal(link.requests('XREADGROUP').length, reads);
 });

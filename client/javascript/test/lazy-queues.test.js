@@ -6,12 +6,9 @@ const {test} = require('node:test');
 const {JobsError} = require('quorumlog');
 const {FIELDS, LOST_REPLY, scripted, until} = require('../test-support/scripted-link.js');
 
-const CREATION = 'MULTI XGROUP CREATE mail lazy .* MAXDELIVER 7';
+const CREATION = 'MULTI XQUEUE DECLARE mail GROUP lazy MAXDELIVER 7';
 
-/**
- * The group is missing, so each declaration creates it.
- * @param {import('node:test').TestContext} t
- */
+/** @param {import('node:test').TestContext} t */
 function withLazyQueue(t) {
     const client = scripted(t);
     client.link.always('XCANCEL|XLEN', 1);
@@ -58,23 +55,23 @@ test('a failed declaration adds nothing, and is repeated by the next call', asyn
 
 test("a follow-up declares its queue, and that lost reply is not taken for the job's", async t => {
     const {link, jobs, outcomes, reportsOf} = scripted(t);
-    link.always('XINFO CONFIG next', new JobsError('ERR no such key'));
-    link.once('MULTI XGROUP', LOST_REPLY);
+    link.once('MULTI XQUEUE', LOST_REPLY);
     link.once('MULTI XACK', new JobsError('CONFLICT not the owner'));
     jobs.declare('next', {lazy: true});
     const reports = await reportsOf(job => job.followUp('next', FIELDS));
-    assert.match(String(reports), /^(MULTI XGROUP CREATE next.*){2}MULTI XACK/);
+    assert.match(String(reports), /^(MULTI XQUEUE DECLARE next.*){2}MULTI XACK/);
     assert.deepEqual(outcomes, ['lost']);
 });
 
 test('a worker starts during an outage, and declares afterwards', async t => {
     const {link, newWorker} = withLazyQueue(t);
-    link.always('XINFO CONFIG mail$', new JobsError('NOLEADER none'));
+    link.always(CREATION, new JobsError('NOLEADER none'));
     const worker = await newWorker().start(() => {});
     await until(() => worker.state === 'waiting');
-    link.always('XINFO CONFIG mail$', ['idmp-duration', 100, 'idmp-maxsize', 2]);
+    const failures = link.requests(CREATION).length;
+    link.policy();
     await link.waitFor('XREADGROUP');
-    assert.equal(link.requests(CREATION).length, 1);
+    assert.equal(link.requests(CREATION).length, failures + 1);
 });
 
 test('wrong options are refused at once', t => {

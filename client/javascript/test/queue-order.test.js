@@ -122,8 +122,6 @@ test('an isolated job does not count', async t => {
 
 test('dead letters take turns', async t => {
     const {link, start, assertReads} = reading(t);
-    link.always('XINFO CONFIG \\w+:dead', ['redeliver', 150]);
-    link.always('XINFO CONFIG bulk workers', ['redeliver', 150, 'maxdeliver', 5, 'deadletter', 'bulk:dead']);
     for (const queue of ['mail:dead', 'bulk:dead']) {
         link.once(`XREADGROUP .*STREAMS ${queue}`, delivery(queue, '1-0'));
     }

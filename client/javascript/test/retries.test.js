@@ -5,8 +5,9 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {JobRouter, JobsError, Postpone, Reject, Retry} = require('../src/index.js');
 const {RetryPolicy} = require('../src/values/retry-policy.js');
+const {skipping} = require('../test-support/clock.js');
 const {fail, IMPORT, REPORTS, retrying} = require('../test-support/retries.js');
-const {LOST_REPLY, until, wait} = require('../test-support/scripted-link.js');
+const {LOST_REPLY, opened, until, wait} = require('../test-support/scripted-link.js');
 const {sharedLines} = require('../test-support/shared-cases.js');
 
 class BadFile extends RangeError {}
@@ -168,12 +169,38 @@ test("a route's time limit suffices for failWhenHung", async t => {
     assert.equal(worker.state, 'running');
 });
 
-test("more attempts than the queue's get a warning at the start", async t => {
-    const {newWorker, logged} = retrying(t);
+test("the most attempts of the constant policies raise the queue's, once", async t => {
+    const {link, jobs, newWorker, logged} = retrying(t);
+    const skip = skipping(t, performance);
+    link.always('MULTI XQUEUE', [opened('maxdeliver', 7)]);
+    await jobs.declare('other', {attempts: 5});
+    const router = new JobRouter().on(IMPORT, fail, {retry: {attempts: 7, delay: 1}});
+    await newWorker({retry: {attempts: 6, delay: 1}}).start(router);
+    assert.deepEqual(logged, []);
+    skip(61_000);
+    await link.waitFor('XQUEUE OPEN mail GROUP workers');
+    await link.waitForMore('XREADGROUP', 1);
+    assert.deepEqual(link.requests('.*MINDELIVER'), ['MULTI XQUEUE OPEN mail GROUP workers MINDELIVER 7']);
+});
+
+test('only a worker that must raise the attempts needs the right', async t => {
+    const {link, newWorker} = retrying(t);
+    link.always('.*MINDELIVER', new JobsError('NOPERM grant manage'));
+    await assert.rejects(newWorker({retry: {attempts: 6, delay: 1}}).start(fail), /grant manage/);
+    assert.deepEqual(link.requests('XREADGROUP'), []);
+    const onDead = new JobRouter().on(IMPORT, fail, {retry: {attempts: 11, delay: 1}});
+    await newWorker({retry: {attempts: 5, delay: 1}, onDead}).start(fail);
+    await link.waitFor('XREADGROUP GROUP on-dead');
+});
+
+test('declared attempts stay, with a warning at the start', async t => {
+    const {link, jobs, newWorker, logged} = retrying(t);
+    jobs.declare('mail', {attempts: 5, lazy: true});
     const router = new JobRouter().on(IMPORT, fail, {retry: {attempts: 6, delay: 1}});
     await newWorker({retry: {attempts: 5, delay: 1}}).start(router);
     assert.equal(logged.length, 1);
     assert.match(logged[0], /'import' has 6 .* queue create mail --group workers --attempts 6$/);
+    assert.deepEqual(link.requests('.*MINDELIVER'), []);
 });
 
 test('an invalid policy is refused where it is written', () => {
@@ -194,12 +221,8 @@ test('an invalid policy is refused where it is written', () => {
     }
 });
 
-test('a backoff below the timeout gets a warning, and fails only a new queue', async t => {
-    const {link, jobs, logged} = retrying(t);
-    const mail = jobs.declare('mail', {backoff: 5000, lazy: true});
+test('a backoff below the timeout gets a warning', t => {
+    const {jobs, logged} = retrying(t);
+    jobs.declare('mail', {backoff: 5000, lazy: true});
     assert.match(logged.join(), /backoff of 5000 ms.* 30000 ms.*retry policy/);
-    assert.equal(await mail.send({}), '1-0');
-    link.always('XINFO CONFIG', new JobsError('ERR no such key'));
-    await assert.rejects(jobs.declare('new', {backoff: 5000}), /backoff.*retry policy/);
-    assert.match(String(logged.at(-1)), /'new'.*backoff/);
 });

@@ -4,7 +4,7 @@ const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {setTimeout: sleep} = require('node:timers/promises');
 const {JobsError} = require('../src/index.js');
-const {delivery, FIELDS, RELEASED, scripted, wait} = require('../test-support/scripted-link.js');
+const {delivery, FIELDS, opened, RELEASED, scripted, wait} = require('../test-support/scripted-link.js');
 
 const OUTAGE = new JobsError('NOLEADER none');
 
@@ -18,7 +18,7 @@ test('under a limit, a job that cannot be renewed is given back', async t => {
 
 test('without a limit, an outage cancels nothing', async t => {
     const {link, jobs, mail} = scripted(t);
-    link.always('XINFO CONFIG other workers', ['redeliver', 300, 'maxdeliver', 5, 'maxpending', 5]);
+    link.always('XQUEUE OPEN other', opened('redeliver', 300, 'maxpending', 5));
     link.always('XCLAIM', OUTAGE);
     link.once('XREADGROUP', delivery('other', '2-0'));
     link.deliver('1-0');

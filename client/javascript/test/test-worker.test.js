@@ -57,6 +57,32 @@ test("the queue's attempts limit a function's, with one warning", async () => {
     assert.equal(logged.length, 1);
 });
 
+test("a constant policy raises the queue's attempts, unless they are declared", async () => {
+    for (const attempts of [undefined, 2]) {
+        const {jobs, files} = await setUp({attempts});
+        await jobs.worker(files, {retry: {attempts: 7, delay: 1}}).start(fail);
+        await files.send({});
+        assert.equal((await jobs.runWorker(files)).length, attempts ?? 7);
+    }
+});
+
+test('only an update changes the given numbers', async () => {
+    const {jobs, files} = await setUp({attempts: 3, timeout: 1000, backoff: 1500});
+    await jobs.declare('files', {attempts: 1});
+    await jobs.declare('files', {timeout: 2000, update: true});
+    await assert.rejects(jobs.declare('files', {backoff: 1000, update: true}), /timeout of 2000 ms/);
+    await jobs.worker(files).start(fail);
+    await files.send({});
+    assert.equal(summary(await jobs.runWorker(files)), '1 failed 2000,2 failed 2000,3 failed -');
+});
+
+test('a later declaration adds an order, but does not change one', async () => {
+    const {jobs} = await setUp();
+    await jobs.declare('files', {orderBy: 'user', maxInFlight: 2});
+    await assert.rejects(jobs.declare('files', {orderBy: 'day'}), /ordered by 'user'/);
+    await assert.rejects(jobs.declare('files', {maxInFlight: 1}), /strict order/);
+});
+
 test('a timeout uses an attempt, postponing uses none, and only a success keeps its follow-ups', async () => {
     const {jobs, files} = await setUp();
     /** @type {api.Handler[]} */

@@ -10,23 +10,11 @@ const TRACKED = ['idmp-duration', 100, 'idmp-maxsize', 2, 'jobs-group', 'workers
 
 const ID = '1798931365842000:k';
 
-test('declare adds tracking once, and only if it is asked to', async t => {
-    const {link, jobs, logged} = scripted(t);
-    await jobs.declare('mail');
-    await jobs.declare('mail', {tracked: true, keepResults: 5});
-    link.always('XINFO CONFIG mail$', TRACKED);
-    await jobs.declare('mail', {tracked: true, keepResults: 6});
-    assert.deepEqual(link.requests('MULTI'), [
-        'MULTI XCFGSET mail JOBS workers mail:scheduled mail:outcomes; XCFGSET mail:outcomes MAXAGE 5; XREQUIRE mail',
-    ]);
-    assert.match(logged.join(), /now tracks jobs.*keeps jobs-maxage=5/);
-});
-
 test('a second lazy declaration adds tracking', async t => {
     const {link, jobs} = scripted(t);
     jobs.declare('mail', {lazy: true});
     await jobs.declare('mail', {lazy: true, tracked: true}).send(FIELDS);
-    assert.equal(link.requests('MULTI XCFGSET mail JOBS').length, 1);
+    assert.equal(link.requests('MULTI XQUEUE DECLARE mail TRACKED 1').length, 1);
 });
 
 test('a submission is repeated under the same key and ID', async t => {
@@ -149,9 +137,7 @@ test('text from another language stays readable, and no field poses as the resul
 });
 
 test('the remedy names the right for the whole call, and not for its first command', async t => {
-    const {link, jobs, mail} = scripted(t);
-    link.always('MULTI', new JobsError("NOPERM 'xrequire' without the right read=mail"));
-    await assert.rejects(jobs.declare('mail', {tracked: true}), {kind: 'forbidden', message: /the right manage/});
+    const {link, mail} = scripted(t);
     link.always('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
     await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
 });

@@ -6,7 +6,7 @@
 const {Link} = require('../connection/link.js');
 const {readSettings} = require('../connection/settings.js');
 const {Producer} = require('../producer/producer.js');
-const {checkNames, checkQueueOptions, warnOfMistakes} = require('../setup/queue-options.js');
+const {checkQueueOptions, warnOfMistakes} = require('../setup/queue-options.js');
 const {Setup} = require('../setup/setup.js');
 const {MiddlewareChain} = require('../values/middleware.js');
 const {callingRun} = require('../worker/job-run.js');
@@ -50,7 +50,7 @@ class Jobs {
 
     /** @param {string} name @param {api.QueueOptions} options */
     async #declareNow(name, options) {
-        checkNames(options);
+        checkQueueOptions(options);
         const queue = this.queue(name, options.group);
         warnOfMistakes(name, options, this.#link.settings.log);
         await this.#link.retry(async () => {

@@ -7,7 +7,7 @@
 const {backOff} = require('../connection/link.js');
 const {hasCode, isRetriable, SendError, UnsafeRepeatError} = require('../values/errors.js');
 const {addCommand, addedId, streamOf} = require('../values/fields.js');
-const {missing} = require('../setup/setup.js');
+const {missing} = require('../setup/queue-command.js');
 const {safeRepeatMs} = require('./limits.js');
 const {newName, nextId} = require('./producer-names.js');
 

@@ -8,7 +8,7 @@ const {isDeepStrictEqual} = require('node:util');
 /** @typedef {(queue: string, options: QueueOptions) => Promise<void>} Declare */
 
 class LazyQueues {
-    /** The options of each group that has yet to be declared. @type {Map<string, QueueOptions[]>} */
+    /** The pending declarations of each queue. @type {Map<string, QueueOptions[]>} */
     #waiting = new Map();
     /** Concurrent uses share one attempt. @type {Map<string, Promise<void>>} */
     #attempts = new Map();
@@ -20,20 +20,17 @@ class LazyQueues {
     }
 
     /**
-     * As with an immediate declaration, a group gets the first options, but later ones can add tracking or update it.
+     * Only a repeat is dropped, because any other declaration may add a guarantee or conflict with one.
      * @param {string} queue
      * @param {QueueOptions} options
      */
     add(queue, options) {
-        const groups = this.#waiting.get(queue) ?? [];
-        const earlier = groups.filter(each => each.group === options.group);
-        const isRedundant = options.update
-            ? isDeepStrictEqual(earlier.at(-1), {...options})
-            : earlier.some(each => each.tracked || !options.tracked);
-        if (!isRedundant) {
-            groups.push({...options});
+        const pending = this.#waiting.get(queue) ?? [];
+        const earlier = options.update ? pending.slice(-1) : pending;
+        if (!earlier.some(each => isDeepStrictEqual(each, {...options}))) {
+            pending.push({...options});
         }
-        this.#waiting.set(queue, groups);
+        this.#waiting.set(queue, pending);
     }
 
     /** @param {string} queue */
@@ -47,17 +44,17 @@ class LazyQueues {
      * @param {Declare} declare which may use another link than the client's
      */
     async declare(queue, declare = this.#declare) {
-        const groups = this.#waiting.get(queue);
-        if (groups && !this.#attempts.has(queue)) {
-            this.#attempts.set(queue, this.#attempt(queue, groups, declare));
+        const pending = this.#waiting.get(queue);
+        if (pending && !this.#attempts.has(queue)) {
+            this.#attempts.set(queue, this.#attempt(queue, pending, declare));
         }
         await this.#attempts.get(queue);
     }
 
-    /** @param {string} queue @param {QueueOptions[]} groups @param {Declare} declare */
-    async #attempt(queue, groups, declare) {
+    /** @param {string} queue @param {QueueOptions[]} pending @param {Declare} declare */
+    async #attempt(queue, pending, declare) {
         try {
-            for (const options of groups) {
+            for (const options of pending) {
                 await declare(queue, options);
             }
             this.#waiting.delete(queue);

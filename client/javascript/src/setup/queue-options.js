@@ -89,12 +89,9 @@ function checkKeepDead({keepDead = 0}) {
 }
 
 /** @param {QueueOptions} options */
-function checkUpdate({update = false, timeout, backoff, attempts}) {
+function checkUpdate({update = false}) {
     if (typeof update !== 'boolean') {
         throw new TypeError(`update must be a boolean, not ${JSON.stringify(update)}`);
-    }
-    if (update) {
-        checkGivenNumbers({timeout, backoff, attempts});
     }
 }
 
@@ -128,24 +125,16 @@ function checkGivenNumbers(numbers) {
 }
 
 /**
- * Checks the options whose mistakes a node would not report for a queue that exists.
- * @param {QueueOptions} options
- */
-function checkOwnOptions(options) {
-    checkKeepEnded(options);
-    checkKeepDead(options);
-    checkUpdate(options);
-    checkTracking(options);
-}
-
-/**
  * Finds the mistakes that a node would otherwise report only at the queue's first use.
  * @param {QueueOptions} options
  */
 function checkQueueOptions(options) {
     checkNames(options);
     checkOrder(options);
-    checkOwnOptions(options);
+    checkKeepEnded(options);
+    checkKeepDead(options);
+    checkUpdate(options);
+    checkTracking(options);
     const {timeout, backoff, attempts, maxInFlight, rate, group, orderBy} = options;
     checkGivenNumbers({timeout, backoff, attempts, maxInFlight});
     if (rate) {
@@ -155,13 +144,6 @@ function checkQueueOptions(options) {
     [group, orderBy].filter(name => name !== undefined).forEach(required);
 }
 
-exports.backoffMistake = backoffMistake;
-exports.checkNames = checkNames;
-exports.checkOrder = checkOrder;
-exports.checkOwnOptions = checkOwnOptions;
 exports.checkQueueOptions = checkQueueOptions;
 exports.declaredPolicy = declaredPolicy;
-exports.DEFAULT_BACKOFF_MS = DEFAULT_BACKOFF_MS;
-exports.DEFAULT_GROUP = DEFAULT_GROUP;
-exports.DEFAULT_TIMEOUT_MS = DEFAULT_TIMEOUT_MS;
 exports.warnOfMistakes = warnOfMistakes;

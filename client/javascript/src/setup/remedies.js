@@ -10,12 +10,6 @@ function notTracked(queue, cause) {
     return new JobsError(`the queue '${queue}' is missing or does not track jobs; ${remedy}`, {cause, kind: 'missing'});
 }
 
-/** @param {string} queue @param {Error} cause */
-function mayNotTrack(queue, cause) {
-    const remedy = `grant the right manage on ${queue} and ${queue}:*, or run: queue create ${queue} --tracked`;
-    return new JobsError(`${cause.message}; to turn tracking on, ${remedy}`, {cause});
-}
-
 /**
  * Adds the remedy to a node's error.
  * @param {Error} error
@@ -35,5 +29,4 @@ function explained(error, queue, right) {
 }
 
 exports.explained = explained;
-exports.mayNotTrack = mayNotTrack;
 exports.notTracked = notTracked;

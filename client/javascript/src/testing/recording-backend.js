@@ -15,7 +15,7 @@ const {isJobId} = require('../tracked/job-store.js');
 const {Submission} = require('../tracked/submission.js');
 const {MemoryStore} = require('./memory-store.js');
 const {declaredPolicy} = require('../setup/queue-options.js');
-const {updatedLimits} = require('../setup/queue-update.js');
+const {hasStrictOrder, redeclared} = require('./declarations.js');
 
 /** @typedef {{name: string, queues: string[], state: string}} StartedWorker */
 
@@ -54,8 +54,10 @@ class RecordingBackend {
     failures = [];
     /** So many of the next attempts exceed their time limit. */
     plannedTimeouts = 0;
-    /** @type {Map<string, import('../setup/setup.js').Policy>} */
-    #policies = new Map();
+    /** @type {Map<string, api.QueueOptions>} */
+    #options = new Map();
+    /** The queues that were declared with attempts. @type {Set<string>} */
+    #capped = new Set();
     /** For each queue, in the order of sending. @type {Map<string, Set<Entry>>} */
     #entries = new Map();
     /** @type {Map<string, string[]>} */
@@ -70,22 +72,31 @@ class RecordingBackend {
 
     /** @param {string} queue @param {api.QueueOptions} options */
     declare(queue, options) {
-        const {tracked = false, orderBy, maxInFlight, strictOrder = true, update, keepDead} = options;
-        const old = this.#policies.get(queue);
-        const changes = old && update ? updatedLimits(queue, options, old) : {};
-        this.#policies.set(queue, {...(old ?? declaredPolicy(queue, options)), ...changes});
+        const old = this.#options.get(queue);
+        const stored = old ? redeclared(queue, old, options) : {...options};
+        this.#options.set(queue, stored);
+        if (options.attempts !== undefined) {
+            this.#capped.add(queue);
+        }
         const store = this.store(queue);
-        if (keepDead !== undefined && (update || !old)) {
-            store.keepDead = Number(keepDead);
+        if (stored.keepDead !== undefined) {
+            store.keepDead = Number(stored.keepDead);
             store.trimDead();
         }
-        store.isTracked ||= tracked;
-        store.isOrdered ||= orderBy !== undefined || (maxInFlight === 1 && strictOrder);
+        store.isTracked ||= options.tracked ?? false;
+        store.isOrdered = stored.orderBy !== undefined || hasStrictOrder(stored);
+    }
+
+    /** @param {string} queue @param {number} attempts */
+    allowAttempts(queue, attempts) {
+        if (attempts > this.policy(queue).attempts && !this.#capped.has(queue)) {
+            this.#options.set(queue, {...this.#options.get(queue), attempts});
+        }
     }
 
     /** @param {string} queue */
     policy(queue) {
-        return this.#policies.get(queue) ?? declaredPolicy(queue, {});
+        return declaredPolicy(queue, this.#options.get(queue) ?? {});
     }
 
     /** @param {string} queue @returns {MemoryStore} */

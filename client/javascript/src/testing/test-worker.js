@@ -62,7 +62,10 @@ class TestWorker {
         if (this.#options.failWhenHung) {
             dispatcher.requireTimeLimit();
         }
-        this.queues.forEach(queue => dispatcher.checkAttempts(this.#backend.policy(queue)));
+        for (const queue of this.queues) {
+            this.#backend.allowAttempts(queue, dispatcher.mostAttempts());
+            dispatcher.checkAttempts(this.#backend.policy(queue));
+        }
         this.#dispatcher = dispatcher;
         this.name ||= this.#backend.nameWorker(this);
         this.state = 'running';

@@ -85,11 +85,14 @@ shareAcrossCopies(Reject, 'Reject');
 const clientClosed = () => new JobsError('the client is closed', {kind: 'closed'});
 
 /** @param {string} message */
-const codeOf = message => message.replace(ABORTED, '').split(' ', 1)[0];
+const withoutAbort = message => message.replace(ABORTED, '');
+
+/** @param {string} message */
+const codeOf = message => withoutAbort(message).split(' ', 1)[0];
 
 /** @param {string} message @returns {ErrorKind} */
 function kindOfReply(message) {
-    const text = message.replace(ABORTED, '');
+    const text = withoutAbort(message);
     if (text.startsWith('ERR no such key') || text.startsWith('ERR The XGROUP subcommand requires the key')) {
         return 'missing';
     }
@@ -129,3 +132,4 @@ exports.Reject = Reject;
 exports.Retry = Retry;
 exports.SendError = SendError;
 exports.UnsafeRepeatError = UnsafeRepeatError;
+exports.withoutAbort = withoutAbort;

@@ -45,6 +45,11 @@ class Dispatcher {
         return !this.#routes || this.#routes.find(job) !== undefined;
     }
 
+    /** Returns the most that a constant policy names, or 0. */
+    mostAttempts() {
+        return Math.max(...this.#allOptions().map(({retry}) => retry.constant?.attempts ?? 0));
+    }
+
     /**
      * Warns of the constant policies with more attempts than the queue allows.
      * @param {Policy} policy

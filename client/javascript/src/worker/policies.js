@@ -30,7 +30,7 @@ class Policies {
     /**
      * @param {Setup | DeadLetterGroups} setup
      * @param {{name: string, group?: string}[]} queues
-     * @param {(policies: Policy[]) => Promise<void>} [beforeFirstRead] is repeated until it succeeds
+     * @param {(policies: Policy[]) => Promise<Policy[]>} beforeFirstRead is repeated until it succeeds
      */
     constructor(setup, queues, beforeFirstRead) {
         this.#beforeFirstRead = beforeFirstRead;
@@ -85,13 +85,13 @@ class Policies {
         }
         // The worker keeps its group if the stream gets another one.
         const requests = this.#queues.map(queue => this.#setup.policy(queue.name, this.group || queue.group));
-        const policies = await Promise.all(requests);
+        let policies = await Promise.all(requests);
         if (policies.some(policy => policy.group !== policies[0].group)) {
             const names = this.queues.join(', ');
             throw new JobsError(`the groups of ${names} have different names; start a worker for each name`);
         }
         if (!this.areKnown) {
-            await this.#beforeFirstRead?.(policies);
+            policies = await this.#beforeFirstRead(policies);
         }
         const shortestTimeout = Math.min(...policies.map(policy => policy.timeout));
         this.renewalInterval = Math.min(RENEWAL_MS, shortestTimeout / RENEWALS_PER_TIMEOUT);

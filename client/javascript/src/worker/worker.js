@@ -116,18 +116,24 @@ class Worker {
         this.#inContext = AsyncLocalStorage.snapshot();
     }
 
-    /** @param {import('../setup/setup.js').Policy[]} policies */
-    async #beforeFirstRead(policies) {
-        policies.forEach(policy => this.#dispatcher?.checkAttempts(policy));
+    /**
+     * The attempts are raised only here, so that an operator can lower them afterward.
+     * @param {import('../setup/setup.js').Policy[]} stored
+     */
+    async #beforeFirstRead(stored) {
+        const dispatcher = /** @type {Dispatcher} */ (this.#dispatcher);
+        const attempts = this.#deadLetterGroups ? 0 : dispatcher.mostAttempts();
+        const policies = await Promise.all(stored.map(policy => this.#client.setup.allowAttempts(policy, attempts)));
+        policies.forEach(policy => dispatcher.checkAttempts(policy));
         if (this.#options.onDead) {
             await this.#startDeadJobWorker(this.#options.onDead, policies[0].group);
         }
+        return policies;
     }
 
     /** @param {api.Handler | api.JobRouter} onDead @param {string} group */
     async #startDeadJobWorker(onDead, group) {
-        const {setup, link} = this.#client;
-        const groups = new DeadLetterGroups(setup, link, group);
+        const groups = new DeadLetterGroups(this.#client.link, group);
         const streams = this.#receiver.policies.queues.map(queue => ({name: queue + DEAD_SUFFIX}));
         // If the cluster is too full for a new group, only running jobs can empty it.
         await Promise.all(streams.map(({name}) => unless('full', groups.policy(name))));
