@@ -67,8 +67,9 @@ final class ArchitectureTest {
             warmup: auth connection log membership raft replica request session state status table
             replica: auth connection forward job log membership metrics raft request session space state status stream table writer
             forward: auth connection log membership raft request session status stream table transaction
-            session: auth command command.stream connection job log raft request status stream table transaction
+            session: auth command command.queue command.stream connection job log raft request status stream table transaction
             command: auth connection job log membership raft request state status stream table writer
+            command.queue: auth command.stream request stream table
             job: command.stream log raft request status stream table
             command.stream: log raft request stream table
             transaction: auth connection log raft request status stream table writer

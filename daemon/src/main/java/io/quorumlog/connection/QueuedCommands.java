@@ -15,6 +15,11 @@ public interface QueuedCommands {
         return 0;
     }
 
+    /** Whether XQUEUE is among the queued commands. */
+    default boolean hasQueueCommand() {
+        return false;
+    }
+
     /** Makes EXEC fail, with the first reason given. */
     default void abort(final String reason) {}
 

@@ -3,6 +3,7 @@ package io.quorumlog.request;
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.log.format.DiskReads;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,14 @@ public interface Handler {
     /** Returns the error if the request has a condition that does not hold now; otherwise null. */
     default @Nullable String conflict(final Request request, final Call call) {
         return null;
+    }
+
+    /**
+     * Plans the commands that must run before the parsed request, if that is alone in its transaction. The same
+     * instance then gets {@link #apply}.
+     */
+    default List<Prerequisite> prerequisites(final Call call) {
+        return List.of();
     }
 
     /** The caller has checked the condition, so {@link #apply} must not. */

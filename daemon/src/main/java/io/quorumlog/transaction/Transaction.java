@@ -1,5 +1,6 @@
 package io.quorumlog.transaction;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
@@ -64,6 +65,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     private @Nullable TransactionReads reads;
 
     private boolean hasLongReply;
+    private boolean hasQueueCommand;
 
     /** Whether the last discarded attempt lacked table space for a tracked job. */
     boolean awaitsJobRoom;
@@ -170,6 +172,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         buffer.putLong(at, COMMAND);
         buffer.putInt(at + Long.BYTES, length);
         request.encode(buffer, at + HEADER_LENGTH);
+        hasQueueCommand |= request.command() == Command.XQUEUE;
         hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
         commands++;
         commandBytes += length;
@@ -282,6 +285,11 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         return hasLongReply;
     }
 
+    @Override
+    public boolean hasQueueCommand() {
+        return hasQueueCommand;
+    }
+
     private int lengthAt(final int at) {
         return buffer.getInt(at + Long.BYTES);
     }
@@ -296,6 +304,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     public void end() {
         isOpen = false;
         mayOnlyRepeat = false;
+        hasQueueCommand = false;
         watched.clear();
         release();
     }

@@ -93,6 +93,10 @@ class StreamRightsTest {
         RCM XINFO ACTIVITY S g
         RCM XINFO SCHEDULED S 1
         RCM XINFO LAG S 0
+        RCM XQUEUE OPEN S GROUP g
+        ARCM XQUEUE DECLARE S GROUP g
+        ARCM XQUEUE UPDATE S GROUP g
+        ARCM XQUEUE SET S GROUP g
         M   XCFGSET S IDMP-DURATION 5
         AM  XCFGSET own2 MAXAGE 0 SCHEDULE at S
         AM  ZADD S NX 1900000000000 job
@@ -174,6 +178,7 @@ class StreamRightsTest {
             final Command command = commandOf(line);
             final String ours = switch (command) {
                 case ZADD, ZCOUNT, XCANCEL -> "ours:later";
+                case XQUEUE -> "ours:jobs";
                 default -> command.name().startsWith("XJOB") ? "ours:jobs" : "ours:1";
             };
             for (final String stream : List.of(ours, "theirs", "missing")) {

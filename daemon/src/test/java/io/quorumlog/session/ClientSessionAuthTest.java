@@ -75,6 +75,7 @@ class ClientSessionAuthTest {
             Command.XREAD,
             Command.XLEN,
             Command.XREQUIRE,
+            Command.XQUEUE,
             Command.ZCOUNT,
             Command.XINFO,
             Command.XPENDING,

@@ -20,12 +20,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** XGROUP POLICY. An instance holds one request's options. */
-final class PolicyOptions {
+public final class PolicyOptions {
     /** A hundred years. */
     static final long MAX_MS = 36_500 * 86_400_000L;
 
+    /** The MAXPENDING that ORDERBY implies. */
+    public static final int DEFAULT_ORDERED_PENDING = 10_000;
+
     private static final int FIRST = 4;
-    private static final int DEFAULT_ORDERED_PENDING = 10_000;
 
     private final Policy policy;
     private byte @Nullable [] target;
@@ -117,7 +119,7 @@ final class PolicyOptions {
     Result apply(final Request request, final Call call, final Result result) {
         final Streams streams = call.streams();
         if (request.argumentCount() == FIRST) {
-            return describe(streams.groups(), result);
+            return result.reply(describe(streams.groups()));
         }
         final Groups groups = streams.groups();
         final Policy old = groups.row().policy();
@@ -154,11 +156,12 @@ final class PolicyOptions {
                 .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));
     }
 
-    static Result describe(final Groups groups, final Result result) {
+    /** Returns the reply that describes the selected group's policy. */
+    public static Result.Reply describe(final Groups groups) {
         final Policy current = groups.row().policy();
         final byte[] name = groups.deadLetterStream();
         final byte[] field = groups.orderField();
-        return result.reply(replies -> {
+        return replies -> {
             // Options that 0.4 lacks appear only if they are set, so its programs get the replies that they know.
             replies.mapHeader(
                     4 + (current.isLimited() ? 1 : 0) + (current.allowsOvertaking() ? 1 : 0) + (field == null ? 0 : 1));
@@ -181,6 +184,6 @@ final class PolicyOptions {
                 replies.bulk("orderby");
                 replies.bulk(field);
             }
-        });
+        };
     }
 }
