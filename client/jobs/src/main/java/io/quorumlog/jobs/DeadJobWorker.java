@@ -14,10 +14,13 @@ final class DeadJobWorker {
     DeadJobWorker(
             final ClientParts client, final WorkerOptions jobOptions, final String jobGroup, final JobHandler onDead) {
         final WorkerOptions options = jobOptions.forDeadJobs();
-        final DeadLetterGroups groups = new DeadLetterGroups(client.setup(), client.link(), jobGroup);
+        final DeadLetterGroups groups = new DeadLetterGroups(client.link(), jobGroup);
         final Dispatcher dispatcher = new Dispatcher(onDead, options.rules(), client.middleware());
         gracePeriod = options.gracePeriod();
-        policies = new Policies(groups, options.queues(), all -> all.forEach(dispatcher::checkAttempts));
+        policies = new Policies(groups, options.queues(), all -> {
+            all.forEach(dispatcher::checkAttempts);
+            return all;
+        });
         pool = new HandlerPool(
                 client.link(),
                 policies,

@@ -34,6 +34,14 @@ final class Dispatcher {
         return router == null || router.routeOf(job) != null;
     }
 
+    /** Returns the most attempts that a constant policy asks for, or 0. */
+    int mostAttempts() {
+        return allRules()
+                .flatMap(rules -> Stream.ofNullable(rules.retry().constant()))
+                .mapToInt(RetryRules::attempts)
+                .reduce(0, Math::max);
+    }
+
     /** Warns of the constant policies with more attempts than the queue allows. */
     void checkAttempts(final QueueSetup.Policy policy) {
         allRules()

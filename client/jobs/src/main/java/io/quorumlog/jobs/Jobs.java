@@ -90,9 +90,10 @@ public final class Jobs implements AutoCloseable {
     }
 
     /**
-     * Creates what the queue lacks. It never changes what exists, so an operator's settings survive a deployment; it logs a difference
-     * instead. The exceptions are {@link QueueOptions#tracked} and {@link QueueOptions#update}. Many processes may call it at once.
-     * With {@link QueueOptions#lazy}, it does not wait for the cluster.
+     * Creates what the queue lacks. An existing queue gets a declared order, limit or rate that it lacks, and tracking; otherwise this
+     * throws, as it does for another order. The queue keeps its other settings unless {@link QueueOptions#update} covers them, so an
+     * operator's numbers survive a deployment, and a difference is logged. Many processes may call it at once. The cluster needs feature
+     * level 13. With {@link QueueOptions#lazy}, it does not wait for the cluster.
      */
     public JobQueue declare(final String name, final QueueOptions options) {
         final JobQueue queue = new JobQueue(this, name, options.values.get("group"));
@@ -104,7 +105,7 @@ public final class Jobs implements AutoCloseable {
 
     /**
      * Declares {@linkplain QueueOptions#lazy lazy} queues without waiting for their first use, and ignores any other names. The queues
-     * that exist already share two round trips.
+     * that need no change share one round trip.
      */
     public void declareNow(final List<String> lazyQueues) {
         backend.declareNow(List.copyOf(lazyQueues));

@@ -68,6 +68,15 @@ public class JobsException extends RuntimeException {
         return kind;
     }
 
+    /** Returns the message without the words with which a node aborts a transaction. */
+    String text() {
+        return text;
+    }
+
+    boolean hasAborted() {
+        return !text.equals(getMessage());
+    }
+
     /** Returns whether a node has sent this code, perhaps as the reason for aborting a transaction. */
     boolean hasCode(final String code) {
         return codeOf(text).equals(code);

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The policies of a worker's queues. One thread refreshes them, and all may read them. */
@@ -23,14 +23,16 @@ final class Policies {
 
     private final Source source;
     private final List<JobQueue> queues;
-    private final Consumer<List<QueueSetup.Policy>> beforeFirstRead;
+    private final UnaryOperator<List<QueueSetup.Policy>> beforeFirstRead;
     private volatile boolean isValid;
     private volatile Map<String, QueueSetup.Policy> byQueue = Map.of();
     private long readNs;
 
-    /** If {@code beforeFirstRead} throws, the next refresh repeats it. */
+    /** {@code beforeFirstRead} returns the policies to start with. If it throws, the next refresh repeats it. */
     Policies(
-            final Source source, final List<JobQueue> queues, final Consumer<List<QueueSetup.Policy>> beforeFirstRead) {
+            final Source source,
+            final List<JobQueue> queues,
+            final UnaryOperator<List<QueueSetup.Policy>> beforeFirstRead) {
         this.source = source;
         this.beforeFirstRead = beforeFirstRead;
         this.queues = queues;
@@ -64,7 +66,7 @@ final class Policies {
                     "the groups of " + queues() + " have different names; start a worker for each name");
         }
         if (!areKnown()) {
-            beforeFirstRead.accept(List.copyOf(next.values()));
+            beforeFirstRead.apply(List.copyOf(next.values())).forEach(policy -> next.put(policy.queue(), policy));
         }
         byQueue = next;
         isValid = true;

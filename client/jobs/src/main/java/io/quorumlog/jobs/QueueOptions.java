@@ -3,19 +3,25 @@ package io.quorumlog.jobs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How {@link Jobs#declare} creates a queue. It is immutable, and the defaults are those of the CLI's {@code queue create}. */
+/**
+ * How {@link Jobs#declare} creates a queue. It is immutable, and the defaults are those of the CLI's {@code queue create}. The guarantees
+ * {@link #orderBy}, {@link #maxInFlight} and {@link #rate} are also added to an existing queue that lacks them.
+ */
 public final class QueueOptions {
     static final String TRACKED = "tracked";
     static final String KEEP_RESULTS = "jobs-maxage";
     static final String KEEP_DEAD = "keeplast";
     static final String UPDATE = "update";
-    static final long DEFAULT_TIMEOUT_MS = 30_000;
-    static final long DEFAULT_BACKOFF_MS = 600_000;
 
+    /** The options that {@link #update} applies to an existing queue. */
+    static final Set<String> UPDATABLE = Set.of("redeliver", "backoff", "maxdeliver", KEEP_DEAD);
+
+    private static final long DEFAULT_TIMEOUT_MS = 30_000;
+    private static final long DEFAULT_BACKOFF_MS = 600_000;
     private static final int DEFAULT_ATTEMPTS = 5;
 
     /** The values that were given, under the names that the cluster reports them with. */
@@ -51,7 +57,10 @@ public final class QueueOptions {
         return positive("backoff", "backoff", longest.toMillis());
     }
 
-    /** Sets after how many attempts a job becomes a dead letter, by default 5. */
+    /**
+     * Sets after how many attempts a job becomes a dead letter, whatever its {@link RetryPolicy} says. The default is 5, which a worker's
+     * policy can raise.
+     */
     public QueueOptions attempts(final int attempts) {
         return positive("maxdeliver", "attempts", attempts);
     }
@@ -73,7 +82,10 @@ public final class QueueOptions {
         return next;
     }
 
-    /** Runs the jobs with the same value in this field one at a time, and in order. */
+    /**
+     * Runs the jobs with the same value in this field one at a time, and in order. The declaration fails if the queue is ordered by another
+     * field.
+     */
     public QueueOptions orderBy(final String field) {
         return with("orderby", field);
     }
@@ -135,20 +147,47 @@ public final class QueueOptions {
     }
 
     boolean isOrdered() {
-        final boolean isStrict = "1".equals(values.get("maxpending")) && !values.containsKey("unordered");
-        return isStrict || values.containsKey("orderby");
+        return isStrict() || values.containsKey("orderby");
     }
 
-    /** Returns the options of an existing queue after a later declaration. */
+    private boolean isStrict() {
+        return "1".equals(values.get("maxpending")) && !values.containsKey("unordered");
+    }
+
+    /** Returns the options of a test client's queue after a later declaration. */
     QueueOptions updatedBy(final QueueOptions later, final String queue) {
-        final Map<String, String> given = QueueUpdate.updatedValues(later.values);
         final Map<String, String> next = new TreeMap<>(values);
-        next.putAll(given);
+        final boolean updates = later.values.containsKey(UPDATE);
+        later.values.forEach((name, value) -> {
+            final boolean isMissing = switch (name) {
+                case "orderby", "maxpending", "rate", "rate-ms" -> !values.containsKey(name);
+                case "unordered" -> !values.containsKey("maxpending") && !values.containsKey("orderby");
+                default -> false;
+            };
+            if (isMissing || (updates && UPDATABLE.contains(name))) {
+                next.put(name, value);
+            }
+        });
         final QueueSetup.Policy policy = policy(queue, next, 0);
-        if (given.containsKey("backoff") && policy.backoffMs() < policy.timeoutMs()) {
-            throw QueueUpdate.shortBackoff(queue, policy.backoffMs(), policy.timeoutMs());
+        if (updates && later.values.containsKey("backoff") && policy.backoffMs() < policy.timeoutMs()) {
+            throw new JobsException("the queue '" + queue + "' can't have a backoff of " + policy.backoffMs()
+                    + " ms, which is below its timeout of " + policy.timeoutMs() + " ms");
         }
-        return new QueueOptions(next, isLazy);
+        final QueueOptions merged = new QueueOptions(next, isLazy);
+        merged.requireOrderOf(later, queue);
+        return merged;
+    }
+
+    private void requireOrderOf(final QueueOptions declared, final String queue) {
+        final String field = declared.values.get("orderby");
+        if (field != null && !field.equals(values.get("orderby"))) {
+            throw new JobsException("CONFLICT the queue '" + queue + "' is ordered by '" + values.get("orderby")
+                    + "', but is declared with '" + field + "'");
+        }
+        if (declared.isStrict() && !isStrict()) {
+            throw new JobsException("CONFLICT the queue '" + queue
+                    + "' has a limit without strict order, but is declared with strict order");
+        }
     }
 
     void validate() {
@@ -162,24 +201,16 @@ public final class QueueOptions {
 
     /** These are no errors, because such a declaration works if the queue exists. */
     void warnOfMistakes(final String queue) {
-        if (!values.containsKey(UPDATE)) {
-            backoffMistake(queue, values).ifPresent(Log::warn);
+        final QueueSetup.Policy policy = policy(queue, values, 0);
+        if (!values.containsKey(UPDATE) && policy.backoffMs() < policy.timeoutMs()) {
+            Log.warn("the queue '" + queue + "' can't be created with a backoff of " + policy.backoffMs()
+                    + " ms, which is below its timeout of " + policy.timeoutMs() + " ms; backoff is the longest delay,"
+                    + " so set the first one in the retry policy of a worker or a route");
         }
         if (queue.endsWith(Fields.DEAD_SUFFIX)) {
             Log.warn("a worker of '" + queue
                     + "' can delete the dead letters that it handles; use the option onDead instead");
         }
-    }
-
-    /** Explains a backoff that was probably meant as the first delay. */
-    static Optional<String> backoffMistake(final String queue, final Map<String, String> values) {
-        final QueueSetup.Policy policy = policy(queue, values, 0);
-        if (policy.backoffMs() >= policy.timeoutMs()) {
-            return Optional.empty();
-        }
-        return Optional.of("the queue '" + queue + "' can't be created with a backoff of " + policy.backoffMs()
-                + " ms, which is below its timeout of " + policy.timeoutMs() + " ms; backoff is the longest delay,"
-                + " so set the first one in the retry policy of a worker or a route");
     }
 
     /** Returns the policy of a new group with these values. Unless they set the attempts, it gets at least the given number. */

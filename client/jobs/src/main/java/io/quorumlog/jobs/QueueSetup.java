@@ -4,15 +4,19 @@ import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates queues, and checks their settings. Each method makes one attempt. Thread-safe. */
+/** Declares and opens queues, and checks their settings. Each method makes one attempt. Thread-safe. */
 final class QueueSetup implements Policies.Source {
     static final Duration REFRESH = Duration.ofMinutes(1);
 
@@ -49,7 +53,6 @@ final class QueueSetup implements Policies.Source {
     }
 
     private final Link link;
-    private final ReadAhead reads;
     private final Map<String, Settings> known = new ConcurrentHashMap<>();
 
     /** The options of the lazy declarations that have yet to succeed. A queue can have several, such as one for each group. */
@@ -57,9 +60,11 @@ final class QueueSetup implements Policies.Source {
 
     private final Map<String, Integer> defaultAttempts = new ConcurrentHashMap<>();
 
+    /** The pairs of a queue and a group for which this client has declared attempts. */
+    private final Set<List<String>> withDeclaredAttempts = ConcurrentHashMap.newKeySet();
+
     QueueSetup(final Link link) {
         this.link = link;
-        reads = new ReadAhead(link);
     }
 
     static JobsException missing(final String stream, final String queue) {
@@ -105,7 +110,7 @@ final class QueueSetup implements Policies.Source {
 
     /** Empty if the stream does not exist. */
     private Map<String, Reply> config(final String stream) {
-        return unless(JobsException.Kind.MISSING, () -> Replies.map(reads.call("XINFO", "CONFIG", stream)))
+        return unless(JobsException.Kind.MISSING, () -> Replies.map(link.call("XINFO", "CONFIG", stream)))
                 .orElse(Map.of());
     }
 
@@ -143,7 +148,7 @@ final class QueueSetup implements Policies.Source {
     }
 
     List<String> groups(final String queue) {
-        return Replies.list(reads.call("XINFO", "GROUPS", queue)).stream()
+        return Replies.list(link.call("XINFO", "GROUPS", queue)).stream()
                 .map(group -> Replies.text(Replies.map(group).get("name")))
                 .toList();
     }
@@ -151,23 +156,17 @@ final class QueueSetup implements Policies.Source {
     /** Checks the queue, and returns the named group, or else its only one. */
     String group(final String queue, final @Nullable String namedGroup) {
         checked(queue, false);
-        return namedGroup == null ? onlyGroup(queue, groups(queue)) : namedGroup;
+        if (namedGroup != null) {
+            return namedGroup;
+        }
+        return Replies.text(open(List.of(QueueCommand.open(queue, null))).get(0).get("group"));
     }
 
-    private static String onlyGroup(final String queue, final List<String> groups) {
-        if (groups.isEmpty()) {
-            throw new JobsException(
-                    JobsException.Kind.MISSING, "the queue '" + queue + "' has 0 consumer groups; declare it");
-        }
-        if (groups.size() > 1) {
-            throw severalGroups(queue, groups);
-        }
-        return groups.get(0);
-    }
-
-    private static JobsException severalGroups(final String queue, final List<String> groups) {
-        return new JobsException(
-                "the queue '" + queue + "' has " + groups.size() + " consumer groups; name one of them");
+    private List<Map<String, Reply>> open(final List<QueueCommand> commands) {
+        final Iterator<Reply> replies = link.callAll(
+                        commands.stream().map(QueueCommand::words).toList())
+                .iterator();
+        return commands.stream().map(command -> command.report(replies.next())).toList();
     }
 
     @Override
@@ -177,50 +176,28 @@ final class QueueSetup implements Policies.Source {
 
     @Override
     public List<Policy> policies(final List<JobQueue> queues, final @Nullable String group) {
-        try {
-            readAhead(queues.stream().map(JobQueue::name).toList());
-            return queues.stream()
-                    .map(queue -> policy(queue.name(), group == null ? queue.group : group))
-                    .toList();
-        } finally {
-            reads.clear();
-        }
+        declareAllIfLazy(queues.stream().map(JobQueue::name).toList());
+        final List<QueueCommand> commands = queues.stream()
+                .map(queue -> QueueCommand.open(queue.name(), group == null ? queue.group : group))
+                .toList();
+        final Iterator<Map<String, Reply>> replies = open(commands).iterator();
+        return queues.stream()
+                .map(queue -> policy(queue.name(), replies.next()))
+                .toList();
     }
 
-    private void readAhead(final List<String> queues) {
-        final List<List<Object>> ofStreams = new ArrayList<>();
-        for (final String queue : queues) {
-            ofStreams.add(List.of("XINFO", "CONFIG", queue));
-            ofStreams.add(List.of("XINFO", "GROUPS", queue));
-            if (undeclared.containsKey(queue)) {
-                ofStreams.add(List.of("XINFO", "CONFIG", NewJob.scheduledStream(queue)));
-            }
+    /** Raises a group's attempts to those of a retry policy, unless this client has declared them. Returns its policy after that. */
+    Policy allowAttempts(final Policy old, final int attempts) {
+        if (attempts <= old.attempts() || withDeclaredAttempts.contains(List.of(old.queue(), old.group()))) {
+            return old;
         }
-        reads.fetch(ofStreams);
-        final List<List<Object>> ofGroups = new ArrayList<>();
-        for (final String queue : queues) {
-            for (final String group : visibleGroups(queue)) {
-                ofGroups.add(List.of("XINFO", "CONFIG", queue, group));
-                if (undeclared.getOrDefault(queue, List.of()).stream().anyMatch(each -> each.containsKey("rate"))) {
-                    ofGroups.add(List.of("XINFO", "WAITING", queue, group, "FULL"));
-                }
-            }
-        }
-        reads.fetch(ofGroups);
+        final QueueCommand command = QueueCommand.open(old.queue(), old.group()).with("mindeliver", attempts);
+        return policy(old.queue(), command.apply(link));
     }
 
-    private List<String> visibleGroups(final String queue) {
-        try {
-            return groups(queue);
-        } catch (JobsException e) {
-            // The step that needs the groups reads this reply again, and decides whether the error matters.
-            return List.of();
-        }
-    }
-
-    private Policy policy(final String queue, final @Nullable String namedGroup) {
-        final String group = group(queue, namedGroup);
-        final Map<String, Reply> policy = Replies.map(reads.call("XINFO", "CONFIG", queue, group));
+    private static Policy policy(final String queue, final Map<String, Reply> reply) {
+        final String group = Replies.text(reply.get("group"));
+        final Map<String, Reply> policy = Replies.map(Objects.requireNonNull(reply.get("policy")));
         if (Replies.number(policy.get("redeliver")) == 0 || Replies.number(policy.get("maxdeliver")) == 0) {
             throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
                     + " --group " + group + " --timeout 30s --attempts 5");
@@ -258,122 +235,44 @@ final class QueueSetup implements Policies.Source {
         return declarations;
     }
 
+    /** The queues whose declarations change nothing share one round trip. */
     void declareAllIfLazy(final List<String> queues) {
-        final List<String> lazy =
-                queues.stream().filter(undeclared::containsKey).toList();
-        if (lazy.isEmpty()) {
-            return;
-        }
-        try {
-            readAhead(lazy);
-            lazy.forEach(this::declareIfLazy);
-        } finally {
-            reads.clear();
-        }
-    }
-
-    /** Creates what is missing, as far as the user may see that. */
-    void declare(final String queue, final Map<String, String> options) {
-        final QueueUpdate update = new QueueUpdate(reads, queue, options);
-        final String later = NewJob.scheduledStream(queue);
-        final Map<String, Reply> config = config(queue);
-        final List<String> groups =
-                config.isEmpty() ? List.of() : update.read(() -> groups(queue)).orElse(null);
-        final Map<String, Reply> laterConfig =
-                unless(JobsException.Kind.FORBIDDEN, () -> config(later)).orElse(null);
-        final boolean hasSchedule = laterConfig != null && !laterConfig.isEmpty();
-        final List<List<Object>> commands = new ArrayList<>();
-        if (groups != null) {
-            final String group = options.getOrDefault("group", groups.isEmpty() ? "workers" : groups.get(0));
-            if (!groups.contains(group)) {
-                commands.addAll(newGroup(queue, group, options));
-                update.planForNewGroup();
-            } else if (groups.size() == 1 || options.containsKey("group")) {
-                update.planFor(group);
-            } else if (update.isWanted()) {
-                throw severalGroups(queue, groups);
+        final Map<String, List<Map<String, String>>> lazy = new LinkedHashMap<>();
+        queues.forEach(queue -> lazy.put(queue, undeclared.getOrDefault(queue, List.of())));
+        final List<List<Object>> reads = new ArrayList<>();
+        lazy.forEach((queue, declarations) -> declarations.forEach(
+                options -> reads.add(declaration(queue, options).words())));
+        final Iterator<Reply> allReplies = link.callAll(reads).iterator();
+        lazy.forEach((queue, declarations) -> {
+            final List<Reply> replies =
+                    declarations.stream().map(unused -> allReplies.next()).toList();
+            if (replies.stream().anyMatch(Reply.Failure.class::isInstance)) {
+                // Each declaration must see the changes of the earlier ones, so all of them are repeated.
+                declareIfLazy(queue);
+                return;
             }
-            commands.addAll(update.commands);
-        }
-        // After DEL, a scheduled job creates the stream again, but without its settings.
-        final boolean wasDeleted =
-                hasSchedule && groups != null && groups.isEmpty() && !config.containsKey("trimacked");
-        if (config.isEmpty() || wasDeleted) {
-            commands.add(List.of("XCFGSET", queue, "TRIMACKED", options.getOrDefault("trimacked", "0")));
-        } else if (options.containsKey("trimacked")) {
-            QueueUpdate.logDifference(queue, "trimacked", options.get("trimacked"), config);
-        }
-        if (laterConfig != null && laterConfig.isEmpty()) {
-            commands.add(List.of("XCFGSET", later, "SCHEDULE", Fields.TIME, queue, "REPLACEBY", Fields.KEY));
-        } else if (laterConfig != null) {
-            checkPurpose(queue, laterConfig);
-        }
-        final List<List<Object>> tracking = tracking(queue, groups == null ? List.of() : groups, config, options);
-        commands.addAll(tracking);
-        if (commands.isEmpty()) {
-            return;
-        }
-        reads.forget(queue);
-        // With XREQUIRE, nothing runs if another process has created the group first.
-        commands.add(List.of("XREQUIRE", queue));
-        try {
-            link.transaction(commands);
-            update.logChanges();
-            if (!tracking.isEmpty() && !config.isEmpty()) {
-                Log.info("the existing queue '" + queue + "' now tracks jobs");
+            for (int i = 0; i < replies.size(); i++) {
+                final QueueCommand command = declaration(queue, declarations.get(i));
+                onDeclared(command, command.report(replies.get(i)));
             }
-        } catch (JobsException e) {
-            if (!e.hasCode("BUSYGROUP")) {
-                throw tracking.isEmpty() ? update.explain(e) : Remedies.explainDeclaration(e, queue);
-            }
-            declare(queue, options);
-        }
-    }
-
-    /** Returns the commands that turn tracking on, if that is wanted and needed. */
-    private List<List<Object>> tracking(
-            final String queue,
-            final List<String> groups,
-            final Map<String, Reply> config,
-            final Map<String, String> options) {
-        if (!options.containsKey(QueueOptions.TRACKED)) {
-            return List.of();
-        }
-        final Optional<String> named = Optional.ofNullable(options.get("group"));
-        final Optional<String> keepMs = Optional.ofNullable(options.get(QueueOptions.KEEP_RESULTS));
-        if (config.containsKey(TRACKED_GROUP)) {
-            named.ifPresent(group -> QueueUpdate.logDifference(queue, TRACKED_GROUP, group, config));
-            keepMs.ifPresent(ms -> QueueUpdate.logDifference(queue, QueueOptions.KEEP_RESULTS, ms, config));
-            return List.of();
-        }
-        final String group = named.orElseGet(() -> groups.isEmpty() ? "workers" : onlyGroup(queue, groups));
-        final String outcomes = queue + ":outcomes";
-        final List<List<Object>> commands = new ArrayList<>();
-        commands.add(List.of("XCFGSET", queue, "JOBS", group, NewJob.scheduledStream(queue), outcomes));
-        keepMs.ifPresent(ms -> commands.add(List.of("XCFGSET", outcomes, "MAXAGE", ms)));
-        return commands;
-    }
-
-    private List<List<Object>> newGroup(final String queue, final String group, final Map<String, String> options) {
-        QueueOptions.backoffMistake(queue, options).ifPresent(mistake -> {
-            throw new JobsException(mistake);
+            undeclared.remove(queue, declarations);
         });
-        final Policy declared = QueueOptions.policy(queue, options, defaultAttempts.getOrDefault(queue, 0));
-        final List<Object> policy = new ArrayList<>(List.of("XGROUP", "POLICY", queue, group));
-        policy.addAll(List.of("REDELIVER", declared.timeoutMs(), "BACKOFF", declared.backoffMs()));
-        policy.addAll(List.of("MAXDELIVER", declared.attempts(), "DEADLETTER", queue + Fields.DEAD_SUFFIX));
-        Stream.of("maxpending", "orderby")
-                .filter(options::containsKey)
-                .forEach(name -> policy.addAll(List.of(name, options.get(name))));
-        if (options.containsKey("unordered")) {
-            policy.add("UNORDERED");
+    }
+
+    void declare(final String queue, final Map<String, String> options) {
+        final QueueCommand command = declaration(queue, options);
+        onDeclared(command, command.apply(link));
+    }
+
+    private QueueCommand declaration(final String queue, final Map<String, String> options) {
+        final QueueCommand command = QueueCommand.declare(queue, options);
+        final int attempts = defaultAttempts.getOrDefault(queue, 0);
+        return attempts < 1 || options.containsKey("maxdeliver") ? command : command.with("mindeliver", attempts);
+    }
+
+    private void onDeclared(final QueueCommand command, final Map<String, Reply> reply) {
+        if (command.options().containsKey("maxdeliver")) {
+            withDeclaredAttempts.add(List.of(command.queue(), Replies.text(reply.get("group"))));
         }
-        final List<Object> create = List.of("XGROUP", "CREATE", queue, group, 0, "MKSTREAM");
-        return options.containsKey("rate")
-                ? List.of(
-                        create,
-                        policy,
-                        List.of("XGROUP", "RATE", queue, group, options.get("rate"), options.get("rate-ms")))
-                : List.of(create, policy);
     }
 }

@@ -22,6 +22,7 @@ final class Recorder implements Backend {
 
     private final Map<String, QueueOptions> declared = new HashMap<>();
     private final Map<String, Integer> defaultAttempts = new HashMap<>();
+    private final Set<String> withDeclaredAttempts = new HashSet<>();
     private final Set<String> trackedQueues = new HashSet<>();
     private final Map<String, RecordedQueue> queues = new HashMap<>();
     private final Deque<JobsException.Kind> failures = new ArrayDeque<>();
@@ -46,6 +47,9 @@ final class Recorder implements Backend {
     public synchronized void declare(final String queue, final QueueOptions options) {
         ping();
         declared.merge(queue, options, (existing, later) -> existing.updatedBy(later, queue));
+        if (options.values.containsKey("maxdeliver")) {
+            withDeclaredAttempts.add(queue);
+        }
         if (options.isTracked()) {
             trackedQueues.add(queue);
         }
@@ -56,6 +60,14 @@ final class Recorder implements Backend {
     public synchronized void raiseDefaultAttempts(final String queue, final int attempts) {
         // The queue exists only in memory, so it does not matter whether it was declared first.
         defaultAttempts.merge(queue, attempts, Math::max);
+    }
+
+    /** Does what {@link QueueSetup#allowAttempts} does on a cluster. */
+    synchronized QueueSetup.Policy allowAttempts(final String queue, final int attempts) {
+        if (!withDeclaredAttempts.contains(queue)) {
+            raiseDefaultAttempts(queue, attempts);
+        }
+        return policy(queue);
     }
 
     /** Applies keepDead. Call it only while onDead has no job left to finish. */

@@ -18,13 +18,6 @@ final class Remedies {
         return error.hasCode("NOPERM") ? new JobsException(error.getMessage() + "; " + remedy).causedBy(error) : error;
     }
 
-    static JobsException explainDeclaration(final JobsException error, final String queue) {
-        return ifForbidden(
-                error,
-                "to turn tracking on, grant manage on " + queue + " and " + queue + ":*, or run: queue create " + queue
-                        + " --tracked");
-    }
-
     static JobsException notTracked(final String queue) {
         return new JobsException(
                 JobsException.Kind.MISSING,

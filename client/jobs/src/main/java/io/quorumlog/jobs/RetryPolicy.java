@@ -23,7 +23,11 @@ public sealed interface RetryPolicy permits RetryRules {
         return new RetryRules(0);
     }
 
-    /** Starts a policy under which a failure of this attempt is final. The queue's attempts are the upper limit. */
+    /**
+     * Starts a policy under which a failure of this attempt is final. If a queue allows fewer attempts, a worker with this policy raises
+     * them at its start, or does not start if it lacks the rights. The queue's attempts remain the upper limit if the worker's client has
+     * declared them, and for a policy that a function returns.
+     */
     static RetryPolicy attempts(final int attempts) {
         RetryRules.check(attempts > 0, "attempts must be positive", attempts);
         return new RetryRules(attempts);

@@ -123,7 +123,7 @@ final class TestWorker {
                 new Dispatcher(onDead, options.forDeadJobs().rules(), middleware);
         final Job job = recorded.job(1, middleware).asDead(death);
         if (deadJobDispatcher.hasHandlerFor(job)) {
-            final DeadLetterGroups groups = new DeadLetterGroups(client.setup(), client.link(), policy.group());
+            final DeadLetterGroups groups = new DeadLetterGroups(client.link(), policy.group());
             deadJobDispatcher.call(job, groups.policy(policy.queue(), policy.timeoutMs()));
             recorder.endRun(new Recorder.Run(recorded, job), null);
         }

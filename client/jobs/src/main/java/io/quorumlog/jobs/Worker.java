@@ -64,7 +64,9 @@ public final class Worker implements AutoCloseable {
 
     private void start() {
         if (jobs.backend instanceof Recorder recorder) {
-            policies.queues().forEach(queue -> dispatcher.checkAttempts(recorder.policy(queue)));
+            for (final String queue : policies.queues()) {
+                dispatcher.checkAttempts(recorder.allowAttempts(queue, dispatcher.mostAttempts()));
+            }
             recorder.workers.add(policies.queues(), options, dispatcher, pool::isStopping);
             jobs.workers.add(this);
             return;
@@ -80,12 +82,17 @@ public final class Worker implements AutoCloseable {
         pool.start();
     }
 
-    private void beforeFirstRead(final List<QueueSetup.Policy> all) {
+    /** It raises the attempts only here, so that an operator can lower them while the worker runs. */
+    private List<QueueSetup.Policy> beforeFirstRead(final List<QueueSetup.Policy> stored) {
+        final List<QueueSetup.Policy> all = stored.stream()
+                .map(policy -> client.setup().allowAttempts(policy, dispatcher.mostAttempts()))
+                .toList();
         all.forEach(dispatcher::checkAttempts);
         final JobHandler onDead = options.onDead();
         if (onDead != null) {
             startDeadJobWorker(onDead, all.get(0).group());
         }
+        return all;
     }
 
     private void startDeadJobWorker(final JobHandler onDead, final String group) {
@@ -278,7 +285,10 @@ public final class Worker implements AutoCloseable {
             return this;
         }
 
-        /** Sets the retry policy of the jobs whose route has none. Without it, the queue's timeout, backoff and attempts apply. */
+        /**
+         * Sets the retry policy of the jobs whose route has none. Without it, the queue's timeout, backoff and attempts apply. The worker
+         * {@linkplain RetryPolicy#attempts raises the queue's attempts} to the policy's.
+         */
         public Builder retry(final RetryPolicy policy) {
             rules = rules.withRetry(policy);
             return this;

@@ -11,8 +11,8 @@
  *       {@code TestJobs} and the other public types.
  *   <li>Connection, which sends commands to the leader: {@code Link}, {@code ConnectionLimit}, {@code Patience},
  *       {@code Replies}, {@code Threads}, {@code Log}, {@code EscapedError}.
- *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code ReadAhead},
- *       {@code QueueUpdate}, {@code MiddlewareChain}, {@code NextGuard},
+ *   <li>Queues, which creates queues and implements their calls: {@code QueueSetup}, {@code QueueCommand},
+ *       {@code MiddlewareChain}, {@code NextGuard},
  *       {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
  *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings},

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DeadJobsTest extends RetryingTest {
     private static final String ACKNOWLEDGED = "^XACK mail:dead on-dead:workers 1-0";
     private static final String DEAD_READ = "XREADGROUP GROUP on-dead";
-    private static final Reply NO_GROUP = new Reply.Failure("NOGROUP no");
+    private static final Reply WOULD_CHANGE = new Reply.Failure("ERR XQUEUE would change the queue");
 
     private final List<Job> calls = new CopyOnWriteArrayList<>();
 
@@ -116,7 +116,7 @@ final class DeadJobsTest extends RetryingTest {
         final Worker worker = worker().onDead(FAIL).start(FAIL);
         link.always(DEAD_GROUP, (Supplier<Object>) () -> {
             worker.stop();
-            return List.of("redeliver", 150);
+            return DEAD_POLICY;
         });
         ScriptedLink.until(worker::hasEnded);
         assertEquals(1, link.requests("XGROUP DELCONSUMER mail:dead").size());
@@ -137,38 +137,35 @@ final class DeadJobsTest extends RetryingTest {
 
     @Test
     void theGroupExistsBeforeTheFirstJobIsReadAlsoAfterAnOutage() {
-        link.always(DEAD_GROUP, NO_GROUP);
+        link.always(DEAD_GROUP, WOULD_CHANGE);
         link.always("MULTI", ScriptedLink.LOST_REPLY);
         worker().onDead(FAIL).start(FAIL);
         link.awaitMore("MULTI", 2);
         assertEquals(List.of(), link.requests("XREADGROUP"));
-        final String creation = "CREATE mail:dead on-dead:workers \\$ .* REDELIVER 150 BACKOFF 600000; XREQUIRE";
-        assertFinds(creation, link.requests("MULTI").get(2));
-        link.always("MULTI", new Reply.Failure("BUSYGROUP exists"));
+        assertEquals("MULTI " + DEAD_GROUP + " $", link.requests("MULTI").get(1));
+        link.always("MULTI", List.of(DEAD_POLICY));
         link.await(DEAD_READ);
     }
 
     @Test
     void aClusterThatIsTooFullForTheGroupStillHasItsJobsRun() {
-        link.always(DEAD_GROUP, NO_GROUP);
+        link.always(DEAD_GROUP, WOULD_CHANGE);
         link.always("MULTI", new Reply.Failure("OOM full"));
         link.once("XREVRANGE", List.of(List.of("5-0", List.of())));
         deliver("mail", TYPED);
         final Worker worker = worker().onDead(FAIL).start(job -> {});
         assertReport("XACK mail workers 1-0");
         ScriptedLink.until(() -> worker.problem().equals(Optional.of("OOM full")));
-        assertFinds("on-dead:workers 5-0 MKSTREAM", link.requests("MULTI").get(1));
+        assertFinds("ONDEAD 5-0$", link.requests("MULTI").get(1));
     }
 
     @Test
     void anUnusableStreamOrAMissingRightFailsTheStart() {
-        link.always(DEAD_GROUP, NO_GROUP);
-        assertStartFails("XINFO CONFIG mail:dead$", List.of("trimacked", 0), "xcfgset mail:dead trimacked off");
-        assertStartFails(DEAD_GROUP, List.of("redeliver", 0), "REDELIVER.*queue create mail --group workers --on-dead");
+        link.always(DEAD_GROUP, WOULD_CHANGE);
         assertStartFails("XACK mail:dead", NO_RIGHT, "needs consume on mail:dead");
-        link.policy(List.of("deadletter", "all"));
-        assertStartFails(DEAD_GROUP, NO_GROUP, "sends them to 'all'");
-        assertEquals(List.of(), link.requests("MULTI|XREADGROUP"));
+        assertEquals(List.of(), link.requests("MULTI"));
+        assertStartFails("MULTI", new Reply.Failure("CONFLICT mail:dead has TRIMACKED"), "has TRIMACKED");
+        assertEquals(List.of(), link.requests("XREADGROUP"));
     }
 
     private void assertStartFails(final String request, final Object reply, final String message) {
@@ -190,13 +187,13 @@ final class DeadJobsTest extends RetryingTest {
     void aLaterRefusalIsOnlyAProblemAndADeletedGroupIsCreatedAgainAt0() {
         final Worker worker = worker().onDead(FAIL).start(job -> {});
         link.await(DEAD_READ);
-        link.always(DEAD_GROUP, NO_GROUP);
+        link.always(DEAD_GROUP, WOULD_CHANGE);
         link.always("MULTI", NO_RIGHT);
-        link.once(DEAD_READ, NO_GROUP);
-        ScriptedLink.until(() -> worker.problem().orElse("").contains("--on-dead"));
+        link.once(DEAD_READ, new Reply.Failure("NOGROUP no"));
+        ScriptedLink.until(() -> worker.problem().orElse("").contains("NOPERM no"));
         deliver("mail", TYPED);
         assertReport("XACK mail workers 1-0");
         assertEquals(Worker.State.WAITING, worker.state());
-        assertFinds("on-dead:workers 0 MKSTREAM", link.await("MULTI"));
+        assertFinds("ONDEAD 0$", link.await("MULTI"));
     }
 }

@@ -53,6 +53,7 @@ class FailureReportsTest extends TrackedScriptedTest {
     @ParameterizedTest
     @CsvSource({"1,FATAL,1", "3,FAIL DELAY \\d+,3", "8,FAIL DELAY \\d+,5"})
     void aPolicyCanOnlyLowerTheReportedLimit(final int attempts, final String mode, final int reported) {
+        jobs.declare("mail", QueueOptions.defaults().attempts(5).lazy());
         link.always("XPENDING mail workers 1-0", List.of(List.of("1-0", "c1", 0, 1)));
         link.deliver("1-0");
         final RetryPolicy policy = RetryPolicy.attempts(attempts).delay(Duration.ofSeconds(1));

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class LazyQueueTest extends ScriptedTest {
     private static final QueueOptions LAZY =
             QueueOptions.defaults().lazy().group("new").attempts(7);
-    private static final String DECLARATION = "MULTI XGROUP CREATE \\w+ new .*MAXDELIVER 7";
+    private static final String DECLARATION = "MULTI XQUEUE DECLARE \\w+ GROUP new MAXDELIVER 7";
+    private static final Reply WOULD_CHANGE = new Reply.Failure("ERR XQUEUE would change the queue");
 
     @Test
     void declaringOnlyValidates() {
@@ -25,11 +26,12 @@ class LazyQueueTest extends ScriptedTest {
     void theFirstSuccessfulUseOfAnyHandleDeclaresOnce() {
         jobs.declare("mail", LAZY);
         jobs.declare("mail", LAZY);
-        link.once("XINFO CONFIG mail$", new Reply.Failure("NOPERM no"));
+        link.once(DECLARATION, new Reply.Failure("NOPERM no"));
         assertThrows(SendException.class, () -> mail.send(FIELDS));
         mail.send(FIELDS);
         mail.send(FIELDS);
-        assertLinesMatch(List.of(DECLARATION + ".*", "XADD .*", "XADD .*"), link.requests("MULTI|XADD"));
+        assertLinesMatch(
+                List.of(DECLARATION + ".*", DECLARATION + ".*", "XADD .*", "XADD .*"), link.requests("MULTI|XADD"));
     }
 
     @Test
@@ -47,31 +49,42 @@ class LazyQueueTest extends ScriptedTest {
     }
 
     @Test
-    void existingQueuesShareTwoRoundTripsEvenIfTheUserMayOnlySendToOne() {
+    void unchangedQueuesShareOneRoundTripAndAreDeclaredOnce() {
         final List<String> queues = List.of("mail", "audit", "reports");
         queues.forEach(queue -> jobs.declare(queue, QueueOptions.defaults().lazy()));
-        link.always("XINFO CONFIG \\w+:scheduled", List.of("replaceby", "job-key"));
-        link.always("XINFO GROUPS audit", new Reply.Failure("NOPERM no"));
         jobs.declareNow(queues);
-        assertEquals(2, link.pipelines.get());
+        jobs.declareNow(queues);
+        assertEquals(1, link.pipelines.get());
+        assertEquals(List.of(), link.requests("MULTI"));
+    }
+
+    @Test
+    void aDeclarationThatChangesTheQueueIsFollowedByTheLaterOnes() {
+        final QueueOptions update = QueueOptions.defaults().lazy().update();
+        jobs.declare("mail", update.attempts(8));
+        jobs.declare("mail", update.attempts(5));
+        link.always("XQUEUE UPDATE mail MAXDELIVER 8", WOULD_CHANGE);
+        jobs.declareNow(List.of("mail"));
+        assertLinesMatch(List.of(".* MAXDELIVER 8 .*", ".* MAXDELIVER 5 .*"), link.requests("MULTI"));
     }
 
     @Test
     void declaringNowOutlastsAnOutageAndCreatesOnlyTheNamedLazyQueues() {
         jobs.declare("mail", LAZY);
         jobs.declare("audit", LAZY);
-        link.once("XINFO CONFIG mail$", new Reply.Failure("NOLEADER none"));
+        link.always("XQUEUE DECLARE", WOULD_CHANGE);
+        link.once("XQUEUE DECLARE", new Reply.Failure("NOLEADER none"));
         jobs.declareNow(List.of("mail", "reports"));
-        assertLinesMatch(List.of("MULTI XGROUP CREATE mail .*"), link.requests("MULTI"));
+        assertLinesMatch(List.of("MULTI XQUEUE DECLARE mail .*"), link.requests("MULTI"));
     }
 
     @Test
     void aWorkerWaitsForTheClusterAndThenDeclares() {
         jobs.declare("mail", LAZY);
-        link.always("XINFO CONFIG mail$", new Reply.Failure("NOLEADER none"));
+        link.always("XQUEUE DECLARE", new Reply.Failure("NOLEADER none"));
         final Worker worker = worker().start(WAIT);
         ScriptedLink.until(() -> worker.state() == Worker.State.WAITING);
-        link.always("XINFO CONFIG mail$", List.of("idmp-duration", 100, "idmp-maxsize", 2));
+        link.always("XQUEUE DECLARE", WOULD_CHANGE);
         link.await("XREADGROUP");
         assertEquals(1, link.requests(DECLARATION).size());
     }
@@ -79,7 +92,6 @@ class LazyQueueTest extends ScriptedTest {
     @Test
     void aFollowUpDeclaresItsQueueAndALostReplyToThatDoesNotCountAsItsOwn() {
         jobs.declare("audit", LAZY);
-        link.always("XINFO CONFIG audit:scheduled", List.of());
         link.once(DECLARATION, ScriptedLink.LOST_REPLY);
         link.once("MULTI XACK", new Reply.Failure("CONFLICT another owner"));
         final List<String> requests = reportsOf(job -> job.followUp("audit", FIELDS));
@@ -95,8 +107,8 @@ class LazyQueueTest extends ScriptedTest {
 
     @Test
     void retriesAreOffOnlyDuringTheAction() {
-        link.once("XINFO CONFIG mail$", new Reply.Failure("NOLEADER none"));
-        link.once("XINFO CONFIG mail$", new Reply.Failure("OOM full"));
+        link.once("MULTI XQUEUE", new Reply.Failure("NOLEADER none"));
+        link.once("MULTI XQUEUE", new Reply.Failure("OOM full"));
         final Exception error =
                 assertThrows(JobsException.class, () -> jobs.withoutRetries(() -> jobs.declare("mail")));
         assertEquals("OOM full", error.getMessage());

@@ -51,8 +51,7 @@ final class ReadOrderTest extends RetryingTest {
 
     @Test
     void deadLettersTakeTurns() {
-        link.always("XINFO CONFIG \\w+:dead", List.of("redeliver", 150));
-        link.always("XINFO CONFIG bulk workers", List.of("redeliver", 150, "maxdeliver", 5, "deadletter", "bulk:dead"));
+        link.always("XQUEUE OPEN .* ONDEAD", RetryingTest.DEAD_POLICY);
         for (final String queue : List.of("mail:dead", "bulk:dead")) {
             link.once("XREADGROUP .*STREAMS " + queue, delivery(queue, "1-0"));
         }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.quorumlog.codec.resp.Reply;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;
@@ -189,13 +188,48 @@ final class RetriesTest extends RetryingTest {
         assertReport("FAIL DELAY 5 REASON the time limit is over");
     }
 
-    @Test
-    void moreAttemptsThanTheQueuesGetAWarningAtTheStart() {
+    private Worker startWithAttempts(final int ofWorker, final int ofRoute) {
         final HandlerOptions options =
-                HandlerOptions.retry(RetryPolicy.attempts(6).delay(Duration.ZERO));
-        worker().retry(RetryPolicy.attempts(5).delay(Duration.ZERO)).start(new JobRouter().on("import", options, FAIL));
+                HandlerOptions.retry(RetryPolicy.attempts(ofRoute).delay(Duration.ZERO));
+        return worker().retry(RetryPolicy.attempts(ofWorker).delay(Duration.ZERO))
+                .start(new JobRouter().on("import", options, FAIL));
+    }
+
+    @Test
+    void theHighestConstantPolicyRaisesTheQueuesAttemptsOnlyAtTheStart() {
+        link.always("MULTI XQUEUE", List.of(ScriptedLink.queueReply(List.of("maxdeliver", 10))));
+        startWithAttempts(5, 4).close();
+        assertEquals(List.of(), link.requests("MULTI"));
+        final Worker worker = startWithAttempts(7, 10);
+        assertEquals(10, worker.policies.of("mail").attempts());
+        assertEquals(0, logged("retry policy"));
+        worker.policies.invalidate();
+        ScriptedLink.until(() -> worker.policies.of("mail").attempts() == 5);
+        assertEquals(List.of("MULTI XQUEUE OPEN mail GROUP workers MINDELIVER 10"), link.requests("MULTI"));
+    }
+
+    @Test
+    void aWorkerThatMayNotRaiseTheAttemptsDoesNotStart() {
+        link.always("MULTI XQUEUE", NO_RIGHT);
+        assertFinds("NOPERM no", assertThrows(JobsException.class, () -> startWithAttempts(5, 6)));
+        assertEquals(List.of(), link.requests("XREADGROUP"));
+    }
+
+    @Test
+    void declaredAttemptsLimitAPolicyWithAWarningAtTheStart() {
+        jobs.declare("mail", QueueOptions.defaults().attempts(5).lazy());
+        startWithAttempts(5, 6);
+        assertEquals(List.of(), link.requests("MULTI"));
         assertEquals(1, logged("retry policy"));
         assertEquals(1, logged("'import' has 6 .* queue create mail --group workers --attempts 6$"));
+    }
+
+    @Test
+    void theDeclaredAttemptsOfAnotherGroupLimitNoPolicy() {
+        link.once("MULTI XQUEUE DECLARE", List.of(List.of("group", "audit")));
+        jobs.declare("mail", QueueOptions.defaults().group("audit").attempts(5));
+        startWithAttempts(5, 6);
+        assertEquals(1, link.requests("MULTI .* MINDELIVER 6").size());
     }
 
     @Test
@@ -208,13 +242,5 @@ final class RetriesTest extends RetryingTest {
                 "jitter", () -> after(5).jitter(25));
         mistakes.forEach((message, policy) -> assertFinds(
                 message, assertThrows(IllegalArgumentException.class, () -> HandlerOptions.retry(policy.get()))));
-    }
-
-    @Test
-    void aBackoffBelowTheTimeoutFailsOnlyANewQueue() {
-        final QueueOptions options = QueueOptions.defaults().backoff(Duration.ofSeconds(5));
-        assertEquals("1-0", jobs.declare("mail", options.lazy()).send(FIELDS));
-        link.always("XINFO CONFIG", new Reply.Failure("ERR no such key"));
-        assertFinds("backoff.*retry policy", assertThrows(JobsException.class, () -> jobs.declare("new", options)));
     }
 }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 /** Scripts a queue whose jobs fail and die, and records what the library logs. */
 abstract class RetryingTest extends ScriptedTest {
     static final String TYPED = "job-type import data 1";
-    static final String DEAD_GROUP = "XINFO CONFIG mail:dead on-dead:workers";
+    static final String DEAD_GROUP = "XQUEUE OPEN mail GROUP workers ONDEAD";
+    static final List<Object> DEAD_POLICY = List.of("ondead-policy", List.of("redeliver", 150));
     static final Reply NO_RIGHT = new Reply.Failure("NOPERM no");
     static final JobHandler FAIL = throwing(new IllegalStateException("boom"));
 
@@ -39,7 +40,7 @@ abstract class RetryingTest extends ScriptedTest {
     @BeforeEach
     void script() {
         link.policy(List.of("deadletter", "mail:dead"));
-        link.always(DEAD_GROUP, List.of("redeliver", 150));
+        link.always(DEAD_GROUP, DEAD_POLICY);
         setAttempt(1);
         LOGGER.setFilter(entry -> {
             Optional.ofNullable(entry.getThrown()).ifPresent(traces::add);

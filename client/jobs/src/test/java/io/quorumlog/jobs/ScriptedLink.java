@@ -50,6 +50,8 @@ final class ScriptedLink extends Link {
         policy(List.of());
         always("XADD", "1-0");
         always("MULTI", List.of("1-0", "2-0"));
+        always("XQUEUE (DECLARE|UPDATE)", queueReply(List.of()));
+        always("MULTI XQUEUE", List.of(queueReply(List.of())));
         always("XACK|XNACK|XGROUP", 1);
         always("XPENDING", List.of());
         always("XCLAIM", List.of("1-0", "2-0"));
@@ -69,9 +71,16 @@ final class ScriptedLink extends Link {
     }
 
     void policy(final List<Object> settings) {
-        final List<Object> all = new ArrayList<>(List.of("redeliver", 150, "maxdeliver", 5));
-        all.addAll(settings);
-        always("XINFO CONFIG \\w+ workers", all);
+        always("XQUEUE OPEN (?!.* ONDEAD)", queueReply(settings));
+    }
+
+    /** Returns a reply of XQUEUE. Each difference has four words. */
+    static List<Object> queueReply(final List<Object> settings, final String... differences) {
+        final List<Object> policy = new ArrayList<>(List.of("redeliver", 150, "maxdeliver", 5));
+        policy.addAll(settings);
+        final List<List<String>> rows =
+                Stream.of(differences).map(row -> List.of(row.split(" ", -1))).toList();
+        return List.of("differences", rows, "group", "workers", "policy", policy);
     }
 
     static List<Object> delivery(final String queue, final String id) {

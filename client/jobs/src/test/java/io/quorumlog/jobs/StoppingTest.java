@@ -80,7 +80,7 @@ class StoppingTest extends ScriptedTest {
 
     @Test
     void withoutALimitAnOutageCancelsNothing() {
-        link.always("XINFO CONFIG other workers", List.of("redeliver", 300, "maxdeliver", 5, "maxpending", 5));
+        link.always("XQUEUE OPEN other", ScriptedLink.queueReply(List.of("redeliver", 300, "maxpending", 5)));
         link.always("XCLAIM", OUTAGE);
         link.once("XREADGROUP", delivery("other", "2-0"));
         link.deliver("1-0");

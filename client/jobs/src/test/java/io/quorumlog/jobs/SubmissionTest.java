@@ -105,29 +105,14 @@ class SubmissionTest extends TrackedScriptedTest {
         link.once("XJOBGET", List.of(full("ready")));
         mail.job("k").status();
         assertEquals(
-                List.of("MULTI XCFGSET mail JOBS workers mail:scheduled mail:outcomes;"
-                        + " XCFGSET mail:outcomes MAXAGE 5000; XREQUIRE mail"),
+                List.of(
+                        "MULTI XQUEUE DECLARE mail SCHEDULED 1",
+                        "MULTI XQUEUE DECLARE mail JOBS-MAXAGE 5000 SCHEDULED 1 TRACKED 1"),
                 link.requests("MULTI"));
     }
 
     @Test
-    void aProducerCanDeclareATrackedQueueAndChangesNothing() {
-        link.always("XINFO CONFIG mail$", List.of("jobs-group", "workers", "jobs-maxage", 1));
-        link.always("XINFO GROUPS|XINFO CONFIG mail:", error("NOPERM no"));
-        jobs.declare("mail", TRACKED);
-        assertEquals(List.of(), link.requests("MULTI"));
-    }
-
-    @Test
-    void trackingDoesNotGuessAmongSeveralGroups() {
-        link.always("XINFO GROUPS", List.of(List.of("name", "audit"), List.of("name", "workers")));
-        assertFails(JobsException.class, "name one", () -> jobs.declare("mail", TRACKED));
-    }
-
-    @Test
     void aForbiddenCallNamesItsOwnRight() {
-        link.always("MULTI", error("NOPERM without the right read=mail"));
-        assertFails(JobsException.class, "grant manage", () -> jobs.declare("mail", TRACKED));
         link.always("XINFO", error("NOPERM without the right read=mail"));
         assertFails(SendException.class, "add=mail", () -> mail.submit(JOB));
     }

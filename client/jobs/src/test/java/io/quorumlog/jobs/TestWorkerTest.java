@@ -86,6 +86,36 @@ final class TestWorkerTest extends RetryingTest {
     }
 
     @Test
+    void aConstantPolicyRaisesTheQueuesAttemptsUnlessTheyAreDeclared() throws Exception {
+        final RetryPolicy ten = RetryPolicy.attempts(10).delay(Duration.ZERO);
+        jobs.declare("mail").send(FIELDS);
+        worker().retry(ten).start(FAIL);
+        assertEquals(10, test.runWorker("mail").size());
+        assertEquals(0, logged("retry policy"));
+        jobs.declare("files");
+        final JobQueue files = jobs.declare("files", QueueOptions.defaults().attempts(5));
+        files.send(FIELDS);
+        jobs.worker(files).retry(ten).start(FAIL);
+        assertEquals(5, test.runWorker("files").size());
+    }
+
+    @Test
+    void aLaterDeclarationAddsAnOrderOrFails() {
+        final QueueOptions defaults = QueueOptions.defaults();
+        final Recorder recorder = (Recorder) jobs.backend;
+        jobs.declare("mail", defaults.maxInFlight(3));
+        assertFalse(recorder.isOrdered("mail"));
+        jobs.declare("mail", defaults.orderBy("a"));
+        assertTrue(recorder.isOrdered("mail"));
+        assertFinds(
+                "ordered by 'a', but is declared with 'b'",
+                assertThrows(JobsException.class, () -> jobs.declare("mail", defaults.orderBy("b"))));
+        assertFinds(
+                "without strict order",
+                assertThrows(JobsException.class, () -> jobs.declare("mail", defaults.maxInFlight(1))));
+    }
+
+    @Test
     void aTimeoutUsesAnAttemptPostponingUsesNoneAndOnlyASuccessKeepsItsFollowUps() throws Exception {
         final JobHandler postpone = throwing(JobFailure.postpone(Duration.ofMillis(7)));
         final Iterator<JobHandler> steps =

@@ -56,11 +56,10 @@ final class UnconfirmedFollowUpsTest extends RetryingTest {
     @Test
     void aRunThatHasSentNothingIsLostAndSendsNothingLater() {
         jobs.declare("other", QueueOptions.defaults().lazy().group("new"));
-        link.always("XINFO CONFIG other:scheduled", List.of());
-        link.always("MULTI XGROUP", (Supplier<Object>) reply::join);
+        link.always("MULTI XQUEUE", (Supplier<Object>) reply::join);
         link.deliver("1-0");
         final Worker worker = worker().start(job -> job.followUp("other", FIELDS));
-        link.await("MULTI XGROUP");
+        link.await("MULTI XQUEUE");
         assertAnnouncedOnceByClosing(worker, Outcome.LOST);
         assertEquals(List.of(), link.requests("MULTI XACK"));
         assertEquals(0, logged("could not process|has failed"));

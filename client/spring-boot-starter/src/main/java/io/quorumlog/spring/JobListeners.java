@@ -92,7 +92,7 @@ public final class JobListeners {
         return methods;
     }
 
-    static <A extends Annotation> Map<Method, A> annotated(final Class<?> type, final Class<A> annotation) {
+    private static <A extends Annotation> Map<Method, A> annotated(final Class<?> type, final Class<A> annotation) {
         final MethodIntrospector.MetadataLookup<A> lookup =
                 method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation);
         return type.getName().startsWith("org.springframework.")

@@ -17,8 +17,8 @@ public @interface JobRetry {
     String delay();
 
     /**
-     * A failure of this attempt is final. The queue's attempts are both the default and the upper limit. A new queue gets at least this
-     * many, unless a property sets its attempts.
+     * A failure of this attempt is final. The default is the queue's attempts. If the queue allows fewer, the listener's worker raises them
+     * at its start, unless a property sets them.
      */
     String attempts() default "";
 

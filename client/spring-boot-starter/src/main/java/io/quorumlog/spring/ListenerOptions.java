@@ -103,7 +103,7 @@ record ListenerOptions(
         return Optional.of(resolve(value, context).toString()).filter(text -> !text.isEmpty());
     }
 
-    static Stream<String> names(final Object value) {
+    private static Stream<String> names(final Object value) {
         if (value instanceof String text) {
             return text.contains(",") ? names(text.split(",", -1)) : Stream.of(text);
         }

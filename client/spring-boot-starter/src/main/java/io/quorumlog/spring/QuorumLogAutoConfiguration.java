@@ -71,11 +71,6 @@ public final class QuorumLogAutoConfiguration {
     }
 
     @Bean
-    static ListenerAttempts quorumlogListenerAttempts(final ConfigurableApplicationContext context) {
-        return new ListenerAttempts(context);
-    }
-
-    @Bean
     static LastReports quorumlogLastReports() {
         return new LastReports();
     }

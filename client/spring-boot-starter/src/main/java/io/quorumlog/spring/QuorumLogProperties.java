@@ -52,9 +52,9 @@ public record QuorumLogProperties(
         @DefaultValue OutboxProperties outbox,
         @DefaultValue("true") boolean transactionWarningEnabled) {
     /**
-     * The options of a new queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. Setting {@code tracked}
-     * also turns tracking on for an existing queue, but removing it turns nothing off. With {@code update}, an existing queue gets the
-     * given {@code timeout}, {@code backoff}, {@code attempts} and {@code keepDead}.
+     * The options of a queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. An existing queue gets the
+     * order, limit, rate and tracking that it lacks, but removing an option turns nothing off. With {@code update}, it also gets the given
+     * {@code timeout}, {@code backoff}, {@code attempts} and {@code keepDead}.
      */
     public record Queue(
             @Nullable String group,

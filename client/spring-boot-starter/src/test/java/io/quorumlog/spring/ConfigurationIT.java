@@ -92,7 +92,7 @@ class ConfigurationIT extends Applications {
 
     @Test
     void aNewQueueHasRoomForItsListenersAttempts() {
-        start(Persistent.class);
+        start(Persistent.class, "quorumlog.workers-enabled=false");
         assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 8");
         assertHas(command("XINFO", "CONFIG", queue + "-other", "workers"), "maxdeliver 5");
     }
@@ -104,11 +104,13 @@ class ConfigurationIT extends Applications {
     }
 
     @Test
-    void aPropertySetsTheAttemptsAndOnlyAnUpdateChangesThem() {
+    void aPropertyLimitsTheAttemptsUntilAListenerStartsWithoutItOrAnUpdateChangesThem() {
         start(EarlySender.class, OPTION + "attempts=3");
-        start(EarlySender.class, OPTION + "keep-dead=7", OPTION + "update=true");
+        start(EarlySender.class, OPTION + "keep-dead=7", OPTION + "update=true", "quorumlog.workers-enabled=false");
         assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 3");
         assertHas(command("XINFO", "CONFIG", queue + ":dead"), "keeplast 7");
+        start(EarlySender.class);
+        assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 8");
         start(Automatic.class, OPTION + "attempts=9", OPTION + "update=true");
         assertHas(command("XINFO", "CONFIG", queue, "workers"), "maxdeliver 9");
     }
