@@ -150,6 +150,23 @@ final class AccessRulesIT extends Scenarios {
     }
 
     @Test
+    void aGuaranteeOrAPolicyThatTheUserMayNotAddIsRefused() {
+        final Driver admin = as("admin");
+        admin.call("declare", queue);
+        final Driver producer = as("producer");
+        producer.fails("kind=FORBIDDEN.*manage", "declare", queue, "orderBy=user");
+        final Driver consumer = as("consumer");
+        consumer.fails("kind=FORBIDDEN.*manage", "start", queue, "retry=10:1");
+
+        admin.call("declare", queue, "orderBy=user attempts=10 update=yes");
+        producer.call("declare", queue, "orderBy=user");
+        as("viewer").call("declare", queue, "orderBy=user");
+        consumer.call("start", queue, "retry=10:1");
+        add("a", "return");
+        consumer.await("result a DONE");
+    }
+
+    @Test
     void followUpsNeedOnlyAddAndCountsOnlyRead() {
         final Driver admin = as("admin");
         admin.call("declare", queue);

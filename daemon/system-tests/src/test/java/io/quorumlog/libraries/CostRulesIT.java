@@ -36,7 +36,7 @@ final class CostRulesIT extends WiredScenarios {
         app.await("result a DONE");
         app.call("close");
 
-        List.of("XINFO", "XPENDING", "XGROUP").forEach(this::assertFewRoundTrips);
+        List.of("XQUEUE", "XPENDING", "XGROUP").forEach(this::assertFewRoundTrips);
     }
 
     @Test

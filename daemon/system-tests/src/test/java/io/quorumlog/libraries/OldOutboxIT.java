@@ -49,6 +49,7 @@ final class OldOutboxIT extends VersionScenarios {
         // The release's tables must also accept today's upgrade, which changes nothing in format 2.
         postgres.sql(OutboxAdmin.submitUpgrade());
 
+        raiseLevel();
         try (Jobs jobs = Jobs.connect(cluster.servers())) {
             jobs.declare("missing");
         }

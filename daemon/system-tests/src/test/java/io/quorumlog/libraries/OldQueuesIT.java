@@ -36,6 +36,7 @@ final class OldQueuesIT extends VersionScenarios {
     void plainJobsAndCeleryTasksRunOnce(final String release, final String commit, final int attemptsLeft)
             throws IOException {
         startNode(commit, "job-queues.zip");
+        raiseLevel();
         Language.selected().forEach(this::finishPlainJobs);
         finishCeleryTasks(attemptsLeft);
     }
@@ -87,6 +88,13 @@ final class OldQueuesIT extends VersionScenarios {
     @CsvSource({"0.9, 8ac66fa", "0.10, 04cd5e0"})
     void trackedJobsKeepTheirOutcomesAndRunOnce(final String release, final String commit) throws IOException {
         startNode(commit, "tracked-jobs.zip");
+        for (final Language language : Language.selected()) {
+            final Driver early = connect(language, CURRENT);
+            early.fails("kind=OTHER.*run: level 13", "declare", language);
+            early.fails("kind=OTHER.*run: level 13", "start", language);
+            assertEquals(0, early.exit());
+        }
+        raiseLevel();
         Language.selected().forEach(this::finishTrackedJobs);
     }
 

@@ -66,6 +66,47 @@ final class ProducerRulesIT extends WiredScenarios {
     }
 
     @Test
+    void aLateOrderHoldsBackTheLaterJobsOfItsValue() {
+        declare("");
+        work("orderBy=user", "concurrency=3");
+        app.call("send", queue, "n=deposit user=ada do=wait");
+        app.call("send", queue, "n=withdrawal user=ada");
+        app.call("send", queue, "n=other user=bob");
+        app.await("result other DONE");
+        app.await("start deposit");
+        assertEquals(List.of("deposit", "other"), sorted(app.lines("start")));
+        app.tell("deposit", "return");
+        app.await("result withdrawal DONE");
+
+        app.fails("kind=OTHER.*CONFLICT", "declare", queue, "orderBy=account");
+        assertFinds("orderby, user", settings(queue));
+    }
+
+    @Test
+    void aLateRateIsAddedAndAnotherNumberIsKept() {
+        declare("");
+        declare("rate=10");
+        declare("rate=20");
+        assertFinds("rate, 10, rate-ms, 1000", redis("XINFO WAITING", queue, "workers FULL"));
+        assertEquals(1, app.logged("now has rate=10 instead of off"));
+        assertEquals(1, app.logged("keeps rate=10, although it is declared with 20"));
+    }
+
+    @Test
+    void aPolicyOfTenAttemptsGetsThemUnlessItsClientHasDeclaredFewer() {
+        work("", "retry=10:1");
+        add("a", "throw");
+        awaitEquals(List.of("10"), () -> values(dead, "dead-letter-deliveries"));
+        assertEquals(1, app.logged("now has attempts=10 instead of 5"));
+        assertEquals(0, app.logged("allows only"));
+
+        app.call("declare", other, "attempts=3");
+        app.call("start", other, "retry=10:1");
+        assertFinds("maxdeliver, 3,", settings(other));
+        assertEquals(1, app.logged("allows only 3"));
+    }
+
+    @Test
     void declareRespectsExistingStreamsAndGroups() {
         redis("XGROUP CREATE", queue, "mine 0 MKSTREAM");
         final Object before = redis("XINFO CONFIG", queue);
@@ -82,8 +123,8 @@ final class ProducerRulesIT extends WiredScenarios {
 
     @Test
     void errorsNameTheRemedyAndCreateNothing() {
-        wire.once("XINFO", node -> "-ERR the cluster is at feature level 11, but this node needs level 12\r\n");
-        app.fails("needs level 12", "declare", queue);
+        wire.once("XQUEUE", node -> "-ERR unknown command 'XQUEUE'\r\n");
+        app.fails("kind=OTHER.*run: level 13", "start", queue);
         app.fails("uncertain=0.*queue create", "send", queue, "n=a");
         app.fails("kind=MISSING.*queue create", "start", queue);
         assertEquals(0L, redis("EXISTS", queue));

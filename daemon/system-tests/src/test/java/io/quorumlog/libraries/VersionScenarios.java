@@ -2,6 +2,7 @@ package io.quorumlog.libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
 import java.util.HashMap;
@@ -51,6 +52,11 @@ abstract class VersionScenarios extends Scenarios {
         final Driver cli = startCli(version, Map.of(), command);
         assertEquals(0, cli.exit(), cli::toString);
         return cli;
+    }
+
+    /** Ends the upgrade of a stored cluster, because today's libraries declare and open queues only at the newest level. */
+    void raiseLevel() {
+        cli(Version.TODAY, "level " + Level.NEWEST);
     }
 
     /** Waits until all jobs of a queue have been delivered and have ended. */
