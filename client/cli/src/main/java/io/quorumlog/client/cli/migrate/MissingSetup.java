@@ -1,7 +1,6 @@
 package io.quorumlog.client.cli.migrate;
 
 import io.quorumlog.client.streams.MessageId;
-import io.quorumlog.client.streams.StreamReplies;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,17 +39,15 @@ final class MissingSetup {
         // A stream that was never deleted may have changed its other settings on purpose.
         if (source.server().clusterId != null
                 && target.server().clusterId != null
-                && (isBegun || !commands.isEmpty() || (isSchedule(source) && !isSchedule(target)))) {
+                && (isBegun
+                        || !commands.isEmpty()
+                        || (PolicyCopy.isSchedule(source) && !PolicyCopy.isSchedule(target)))) {
             commands.addAll(settings(source, prefix));
             commands.removeAll(settings(target, ""));
         }
         if (!commands.isEmpty()) {
             commandsByStream.put(target.key(), commands);
         }
-    }
-
-    private static boolean isSchedule(final RemoteStream stream) throws IOException {
-        return StreamReplies.optional(PolicyCopy.settings(stream), "schedule-field") != null;
     }
 
     private static List<String> settings(final RemoteStream stream, final String prefix) throws IOException {

@@ -28,6 +28,10 @@ final class PolicyCopy {
         return StreamReplies.array(server.checked(settings, "XINFO"), 0);
     }
 
+    static boolean isSchedule(final RemoteStream stream) throws IOException {
+        return optional(settings(stream), "schedule-field") != null;
+    }
+
     /** Version 0.5 stores it also with SCHEDULE, where it would delete messages before they are due. */
     static long maxAgeMs(final List<Reply> settings) {
         return optional(settings, "schedule-field") == null && optional(settings, "maxage") instanceof Reply.Number age

@@ -137,7 +137,8 @@ final class TrackedCopy {
         final String schedule = prefix + queue.schedule();
         final boolean hasJobs = StreamReplies.optional(PolicyCopy.settings(copy), "jobs-group") != null;
         // A live source must turn its schedule off for the copy, but only a queue with a schedule accepts JOBS.
-        final boolean isSuspended = !hasSchedule(source, queue.schedule()) && !hasSchedule(target, schedule);
+        final boolean isSuspended = !PolicyCopy.isSchedule(new RemoteStream(source, queue.schedule()))
+                && !PolicyCopy.isSchedule(new RemoteStream(target, schedule));
         target.write("MULTI");
         if (isSuspended) {
             target.write(scheduleOn(queue).toArray());
@@ -151,10 +152,6 @@ final class TrackedCopy {
             suspended.add(queue);
         }
         target.call("EXEC");
-    }
-
-    private static boolean hasSchedule(final Server server, final String stream) throws IOException {
-        return StreamReplies.optional(PolicyCopy.settings(new RemoteStream(server, stream)), "schedule-field") != null;
     }
 
     private List<String> scheduleOn(final SourceQueue queue) {
