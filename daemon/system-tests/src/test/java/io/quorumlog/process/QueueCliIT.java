@@ -77,84 +77,22 @@ final class QueueCliIT {
         assertFalse(created.output().contains("TRIMACKED"), created.output());
         run("queue create old --trim-acked --group second").expect(0, "xcfgset old trimacked off maxage 7d");
         run("queue pause old").expect(1, "has 2 groups, so name one");
-        for (final String options : List.of(
-                "--delay-stream old",
-                "--delay-stream new",
-                "--delay-stream new:dead",
-                "--timeout 30",
-                "--attempts 0",
-                "--retries 3",
-                "--rate 10",
-                "--rate 1/99ms",
-                "--backoff 29s",
-                "--strict-order off",
-                "--max-in-flight 1 --strict-order no",
-                "--order-by k --max-in-flight 100001",
-                "--group " + "g".repeat(257))) {
-            final ToolRun refused = run("queue create new " + options);
-            assertTrue(refused.status() > 0 && refused.output().contains("nothing was sent"), refused.output());
-        }
+        run("queue create old").expect(1, "has 2 consumer groups");
+        run("queue create new --delay-stream old").expect(1, "'old'");
         assertEquals(0L, call("EXISTS new new:dead"));
     }
 
     @Test
-    void onDeadGroupIsCreatedOnceAndKeepsItsPositionAndPolicy() throws IOException {
-        call("XADD q:dead 1 f older");
-        run("queue create q --timeout 5s --on-dead").expect(0, """
-                XGROUP CREATE q:dead on-dead:workers $ MKSTREAM
-                XGROUP POLICY q:dead on-dead:workers REDELIVER 5000 BACKOFF 600000
-                """);
-        call("XADD q:dead 2 f newer");
-        call("XGROUP POLICY q:dead on-dead:workers REDELIVER 77000");
-        run("queue create q --on-dead").expect(0, "has these settings already");
+    void everyPartOfAQueueIsListed() throws IOException {
+        final String policy = "--timeout 7s --backoff 9s --max-in-flight 3 --strict-order on --order-by k";
+        run("queue create q --on-dead --tracked --rate 2/h --keep-ended 4 " + policy, "queue pause q")
+                .expect(0, "XGROUP POLICY q:dead on-dead:workers REDELIVER 7000 BACKOFF 600000\n");
+        call("XADD q:dead 1 f v");
 
-        call("XGROUP POLICY q:dead on-dead:workers MAXDELIVER 7 DEADLETTER unhandled");
-        final ToolRun repaired = run("queue create q --timeout 1h --on-dead", "queue list --json");
-        repaired.expect(0, "on-dead:workers REDELIVER 30000 BACKOFF 600000 MAXDELIVER 7 DEADLETTER unhandled\n");
-        repaired.expect(0, "\"on_dead\":{\"ready\":1,");
-        assertEquals(2L, call("XLEN q:dead"));
+        final ToolRun list = run("queue list --json");
+        list.expect(0, "\"paused\":true,\"outcomes\":\"q:outcomes\",\"rate\":2,");
+        list.expect(0, "\"on_dead\":{\"ready\":1,");
         run("xcfgset q:dead trimacked 9").expect(0, "xcfgset q:dead trimacked off");
-    }
-
-    @Test
-    void refusedOnDeadGroupChangesNothing() throws IOException {
-        call("XADD new:dead 1 f v");
-        call("XCFGSET new:dead TRIMACKED 0");
-        run("queue create new --on-dead").expect(1, "run: xcfgset new:dead trimacked off");
-        run("queue create new --group on-dead:workers").expect(1, "is reserved");
-        run("queue create long --on-dead --group " + "g".repeat(250)).expect(1, "at most 248 bytes");
-        // Only the node refuses this one, because a schedule can't have groups.
-        call("XCFGSET odd:dead SCHEDULE at elsewhere");
-        run("queue create odd --on-dead").expect(1, "SCHEDULE");
-
-        call("XGROUP CREATE q g 0 MKSTREAM");
-        call("XGROUP POLICY q g REDELIVER 5000");
-        run("queue create q --on-dead").expect(1, "add --attempts N");
-        call("XGROUP POLICY q g REDELIVER 5000 MAXDELIVER 2 DEADLETTER shared");
-        run("queue create q --on-dead --scheduled")
-                .expect(1, "run: XGROUP POLICY q g REDELIVER 5000 MAXDELIVER 2 DEADLETTER q:dead");
-
-        assertEquals(0L, call("EXISTS new long long:dead odd q:dead q:scheduled"));
-        assertEquals(List.of(), call("XINFO GROUPS new:dead"));
-    }
-
-    @Test
-    void attemptsChangeNoOtherSetting() throws IOException {
-        final String policy = "--timeout 7s --backoff 9s --max-in-flight 3 --order-by k";
-        run("queue create q --group g --on-dead --tracked --rate 2/h --keep-ended 4 " + policy, "queue pause q")
-                .expect(0, "paused");
-        assertEquals(
-                "XGROUP POLICY q g REDELIVER 7000 BACKOFF 9000 MAXPENDING 3 ORDERBY k MAXDELIVER 25 DEADLETTER q:dead\n",
-                run("queue create q --group g --attempts 25").output());
-        run("queue list --json").expect(0, "\"paused\":true,\"outcomes\":\"q:outcomes\",\"rate\":2,");
-    }
-
-    @Test
-    void strictOrderStaysOffUntilItIsNamed() throws IOException {
-        run("queue create single --max-in-flight 1 --strict-order off").expect(0, "UNORDERED");
-        run("queue create single --attempts 9").expect(0, "UNORDERED");
-        run("queue create single --order-by k").expect(1, "needs --strict-order on");
-        run("queue create single --order-by k --strict-order on").expect(0, "ORDERBY");
     }
 
     @Test

@@ -381,8 +381,7 @@ final class QueueJobsIT {
                 queue jobs q --match poison --json
                 queue retry q --id 3
                 queue requeue q --all --yes
-                queue create q --keep-ended 50
-                queue create q --trim-acked
+                xcfgset q trimacked 50
                 queue jobs q --match nobody
                 queue delete q --state ready
                 """;
@@ -393,7 +392,6 @@ final class QueueJobsIT {
                 "\"original_id\":\"2-0\",\"type\":\"mail\",\"attempts\":1,",
                 "retried 1 of 1 job",
                 "about to requeue 1 dead job",
-                "XCFGSET q TRIMACKED 50",
                 "no job was found; ended jobs are kept while they are among the queue's newest 50 jobs",
                 "nothing was changed; to delete 2 ready jobs, add --yes")) {
             run.expect(1, text);

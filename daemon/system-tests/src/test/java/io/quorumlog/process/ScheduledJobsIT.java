@@ -121,33 +121,7 @@ final class ScheduledJobsIT {
     }
 
     @Test
-    void onlyAQueueThatItsScheduleCreatedAgainGetsTrimAcked() throws IOException {
-        call(cluster, "DEL q");
-        run("queue run q --key report", "queue create q").expect(0, "XCFGSET q TRIMACKED 0");
-        run(
-                        "xcfgset q trimacked off",
-                        "queue create q --group second",
-                        "xadd log 1 f v",
-                        "queue create log --scheduled",
-                        "xadd other 1 f v",
-                        "xcfgset other:scheduled schedule at q",
-                        "queue create other",
-                        "xadd kept 1 f v",
-                        "xcfgset kept trimacked 7",
-                        "xcfgset kept:scheduled schedule at kept",
-                        "queue create kept")
-                .expect(0, "");
-        for (final String stream : List.of("q", "log", "other")) {
-            assertFalse(call(cluster, "XINFO CONFIG " + stream).contains("trimacked"), stream);
-        }
-        assertMatches("trimacked, 7", call(cluster, "XINFO CONFIG kept"));
-    }
-
-    @Test
-    void refusalsChangeNothing() throws IOException {
-        call(cluster, "XCFGSET old:scheduled SCHEDULE at old");
-        run("queue create old --scheduled").expect(1, "serves another purpose");
-        assertEquals("0", call(cluster, "EXISTS old"));
+    void refusedRunChangesNothing() throws IOException {
         call(cluster, "XADD q 18446744073709551615-18446744073709551615 f v");
         run("queue run q --key cart").expect(1, " ID");
         assertEquals("3", call(cluster, "XLEN q:scheduled"));

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Names a group. The handlers of a queue's dead jobs read STREAM:dead in its <em>on-dead group</em>, which is on-dead:GROUP. */
 @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
 public record GroupName(byte[] stream, byte[] group) {
-    public static final String ON_DEAD_PREFIX = "on-dead:";
-
+    private static final String ON_DEAD_PREFIX = "on-dead:";
     private static final String DEAD_SUFFIX = ":dead";
 
     public static boolean isOnDead(final byte[] group) {

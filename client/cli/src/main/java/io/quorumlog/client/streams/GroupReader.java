@@ -65,14 +65,6 @@ public final class GroupReader {
             return words;
         }
 
-        public Policy withRedelivery(final long timeoutMs, final long longestWaitMs) {
-            return new Policy(timeoutMs, longestWaitMs, maxDeliveries, deadLetters, maxPending, orderBy, isUnordered);
-        }
-
-        public Policy withDeadLetters(final byte[] target) {
-            return new Policy(redeliverMs, backoffMs, maxDeliveries, target, maxPending, orderBy, isUnordered);
-        }
-
         /** Whether a message gets no further delivery. XNACK FATAL sets the highest count. */
         public boolean isExhausted(final Pending pending) {
             return pending.deliveries() >= (maxDeliveries == 0 ? Long.MAX_VALUE : maxDeliveries);

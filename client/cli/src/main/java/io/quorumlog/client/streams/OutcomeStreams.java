@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognizes the streams that hold the outcomes of tracked jobs. */
 public final class OutcomeStreams {
-    /** The CLI and the libraries append this to a queue's name. */
-    public static final String SUFFIX = ":outcomes";
+    /** XQUEUE appends this to a queue's name. */
+    private static final String SUFFIX = ":outcomes";
 
     private OutcomeStreams() {}
 
@@ -46,7 +46,7 @@ public final class OutcomeStreams {
         return jobs != null && Arrays.equals(jobs.outcomes(), stream) ? queue : null;
     }
 
-    public static boolean endsInOutcome(final QuorumLogClient client, final byte[] stream) {
+    private static boolean endsInOutcome(final QuorumLogClient client, final byte[] stream) {
         final Reply last = client.command(words("XREVRANGE", stream, "+", "-", "COUNT", 1));
         return StreamReplies.messages(last).stream().anyMatch(message -> isOutcome(message.fields()));
     }

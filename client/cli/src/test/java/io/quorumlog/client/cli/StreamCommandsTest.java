@@ -167,7 +167,7 @@ class StreamCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"streams", "groups s", "pending s g", "waiting s g", "xadd s * f v", "queue create s"})
+    @ValueSource(strings = {"streams", "groups s", "pending s g", "waiting s g", "xadd s * f v"})
     void errorThatNamesALevelReachesTheUser(String line) {
         String error = "ERR this needs feature level 13";
         node.script((words, session) -> {

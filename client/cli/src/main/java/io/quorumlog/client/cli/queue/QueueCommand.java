@@ -47,15 +47,8 @@ public final class QueueCommand {
                             "nothing was sent: use --attempts N, which also counts the first attempt, and --backoff for the longest wait",
                             Options.WRONG);
                 }
-                final NamedOptions options = new NamedOptions(
-                        words,
-                        Set.of(
-                                QueueCreation.TRIM_ACKED,
-                                QueueCreation.SCHEDULED,
-                                QueueCreation.TRACKED,
-                                OnDeadPlan.OPTION),
-                        QueueCreation.VALUED);
-                new QueueCreation(session, stream(session, words, options), options).run(printer);
+                final NamedOptions options = new NamedOptions(words, QueueFlags.WITHOUT_VALUE, QueueFlags.VALUED);
+                QueueCreation.run(session, stream(session, words, options), options, printer);
             }
             case "scheduled" ->
                 scheduled(Set.of(ScheduledCommand.KEY), session, words, printer).list();
@@ -182,7 +175,7 @@ public final class QueueCommand {
     }
 
     /** The named group, or else the stream's only one, or the default for a stream without any. An on-dead group must be named. */
-    static byte[] groupName(
+    private static byte[] groupName(
             final Session session, final byte[] stream, final List<GroupReader.Group> all, final NamedOptions options) {
         final List<GroupReader.Group> groups =
                 all.stream().filter(each -> !GroupName.isOnDead(each.name())).toList();
