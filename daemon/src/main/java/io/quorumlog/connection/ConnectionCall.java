@@ -2,6 +2,7 @@ package io.quorumlog.connection;
 
 import io.quorumlog.auth.AuditKind;
 import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.command.StreamRule;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
@@ -72,6 +73,15 @@ public final class ConnectionCall implements Call, Parts.Recorder {
             denial = changeDenial(handler, request, List.of());
         }
         return denial == null ? null : CommandError.aborting(denial);
+    }
+
+    /** Whether the client's own node restricts a forwarded request to a repeat, although this node's users file would not. */
+    public boolean isRestrictedOnlyByOrigin(final Handler handler, final Request request) {
+        final RemoteClient remote = context.remote();
+        return remote != null
+                && remote.mayOnlyRepeat()
+                && context.auth().permission().implies(Permission.APPEND)
+                && changeDenial(handler, request, rights()) == null;
     }
 
     private @Nullable String changeDenial(

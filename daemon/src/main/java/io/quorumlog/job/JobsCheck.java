@@ -63,7 +63,8 @@ final class JobsCheck {
             return null;
         }
         return "ERR the stream '" + Lookups.text(settings.outcomes().byteArray())
-                + "' can't hold outcomes, which get trimmed," + " because it " + fault + "; name another stream";
+                + "' can't hold outcomes, which get trimmed," + " because it " + fault
+                + "; delete it, or choose another name";
     }
 
     private @Nullable String outcomesFault() {

@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Prerequisite;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that one attempt runs before the transaction's only request. The client gets none of their replies.
@@ -26,6 +30,21 @@ record Prerequisites(Command command, Handler handler, List<Prerequisite> comman
             text.append("$" + word.length() + "\r\n" + word + "\r\n");
         }
         return new UnsafeBuffer(text.toString().getBytes(ISO_8859_1));
+    }
+
+    /** Repeats for the planned commands what the client's own node has checked only for a read. Returns the error, or null. */
+    @Nullable
+    String denial(final Request request, final CommandContext context) {
+        if (commands.isEmpty()) {
+            return null;
+        }
+        if (context.node().isReadOnly) {
+            return Errors.READ_ONLY;
+        }
+        return context.call().isRestrictedOnlyByOrigin(handler, request)
+                ? AuthState.noPermission(command) + " with a change, because this node gives the user fewer rights than"
+                        + " the leader does; install the same users file on all members"
+                : null;
     }
 
     /** Makes the refusal of a planned command name the command that the client has sent, and adds the remedy. */

@@ -58,7 +58,11 @@ final class GroupPolicy {
     }
 
     void set(final Option option, final @Nullable String value) {
-        values.compute(option, (key, old) -> value);
+        if (value == null) {
+            values.remove(option);
+        } else {
+            values.put(option, value);
+        }
     }
 
     /** Turns the option off for 0. */

@@ -84,9 +84,13 @@ final class PolicyMerge {
     private boolean getsDefaults() {
         final boolean getsPolicy = isNewGroup
                 || wanted.mode == Mode.SET
-                || !next.isOff()
+                || isLimited()
                 || OF_RETRIES.stream().anyMatch(wanted::overwrites);
         return old.isOff() && getsPolicy;
+    }
+
+    private boolean isLimited() {
+        return next.has(MAXPENDING) || next.has(ORDERBY);
     }
 
     private void setFirstRetries() {
@@ -99,9 +103,8 @@ final class PolicyMerge {
     }
 
     private void mergeRetries() {
-        final boolean isLimited = !next.isOff();
         OF_RETRIES.forEach(option -> next.set(option, wanted.resolve(option, old.get(option))));
-        if (!next.has(REDELIVER) && (isLimited || next.has(BACKOFF))) {
+        if (!next.has(REDELIVER) && (isLimited() || next.has(BACKOFF))) {
             next.set(REDELIVER, wanted.value(REDELIVER, GroupPolicy.DEFAULT_TIMEOUT_MS));
         }
         if (wanted.mode == Mode.OPEN && next.has(MAXDELIVER)) {

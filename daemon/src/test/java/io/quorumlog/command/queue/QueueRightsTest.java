@@ -39,7 +39,7 @@ final class QueueRightsTest {
                         "app",
                         PASSWORDS,
                         false,
-                        Stream.of(rights.split(" ")).map(StreamRule::parse).toList())
+                        Stream.of(rights.split(" ", -1)).map(StreamRule::parse).toList())
                 : new Users.User("app", Permission.valueOf(rights.toUpperCase(Locale.ROOT)), PASSWORDS, false);
         member.environment
                 .policy()
@@ -123,6 +123,8 @@ final class QueueRightsTest {
             manage=q manage=new                  | append
             manage=q* manage=new manage=new:dead | append
             read                                 | append
+            add=q add=new                        | manage=*
+            read                                 | manage=*
             append                               | add=q add=new
             append                               | read
             """)
