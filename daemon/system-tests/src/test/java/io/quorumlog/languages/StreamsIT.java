@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
+import io.quorumlog.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -69,6 +70,7 @@ final class StreamsIT {
         Stream.of(Library.REDIS_PY, Library.IOREDIS).forEach(Library::assume);
         cluster.startAll();
         cluster.awaitLevel(Level.NEWEST);
+        assertManualCreatesAQueue();
         try (RunningProgram consumer = start(Library.IOREDIS, CONSUMER);
                 RunningProgram producer = start(Library.REDIS_PY, PRODUCER);
                 RunningProgram first = start(Library.REDIS_PY, CONDITIONAL_PRODUCER.replace("STREAM", "account-1"));
@@ -98,6 +100,15 @@ final class StreamsIT {
             checkStored("events", consumed, all);
             checkStored("account-1", messages(first.lines()), all);
             checkStored("account-2", messages(second.lines()), all);
+        }
+    }
+
+    private void assertManualCreatesAQueue() throws IOException {
+        final String page = Files.readString(Version.ROOT.resolve("docs/develop/languages.md"));
+        final String example = page.substring(page.indexOf("## Create a queue")).split("```(python)?", -1)[1];
+        final String check = "print(*log.execute_command('XINFO', 'CONFIG', 'refunds', 'workers')[-2:])";
+        try (RunningProgram program = start(Library.REDIS_PY, example + check)) {
+            assertEquals(List.of("b'orderby' b'account'"), program.awaitEnd());
         }
     }
 
