@@ -78,14 +78,16 @@ final class QueueClusterTest {
     void fullDiskRefusesOnlyAChange(final boolean isAtLeader) {
         final ScriptedCluster cluster = newCluster();
         final QueueClient client = new QueueClient(choose(cluster, isAtLeader).client);
-        client.given("XQUEUE " + WHOLE);
+        new QueueClient(cluster.awaitAllFollow().client).given("XQUEUE " + WHOLE);
         for (final Member each : cluster.members) {
             each.disk.free = 0;
             each.disk.isUsingReserve = true;
         }
         cluster.run(2000);
-        final long lastIndex = cluster.awaitAllFollow().log.lastIndex();
 
+        // A follower's first request also opens its channel, which takes log entries.
+        assertEquals(UNCHANGED, client.exec(WHOLE));
+        final long lastIndex = cluster.awaitAllFollow().log.lastIndex();
         assertEquals(UNCHANGED, client.exec(WHOLE));
         assertEquals(UNCHANGED, client.exec("OPEN q MINDELIVER 5 ONDEAD $"));
         assertEquals(lastIndex, cluster.awaitAllFollow().log.lastIndex());
