@@ -138,6 +138,8 @@ test('text from another language stays readable, and no field poses as the resul
 
 test('the remedy names the right for the whole call, and not for its first command', async t => {
     const {link, mail} = scripted(t);
+    link.always('XQUEUE', new JobsError("NOPERM 'xqueue' without the right read=mail"));
+    await assert.rejects(mail.pause(), {kind: 'forbidden', message: /the right manage=mail/});
     link.always('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
     await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
 });

@@ -17,8 +17,9 @@ function notTracked(queue, cause) {
  * @param {'read' | 'add' | 'manage'} right which a node names only to a user who has rights on single streams
  */
 function explained(error, queue, right) {
-    // For reading a queue's settings, a node asks for read, which would not let the user submit.
-    const namesRight = error.message.includes('the right ') && !error.message.includes("'xinfo'");
+    // For reading a queue's settings or its group, a node asks for read, which would not let the user submit or pause.
+    const isOfLookup = /'(xinfo|xqueue)'.* the right read=/.test(error.message);
+    const namesRight = error.message.includes('the right ') && !isOfLookup;
     if (kindOf(error) === 'forbidden' && !namesRight) {
         const role = right === 'read' ? 'read' : 'append';
         return new JobsError(`${error.message}; grant the right ${right}=${queue}, or the role ${role}`, {
