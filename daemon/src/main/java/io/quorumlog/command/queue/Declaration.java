@@ -65,6 +65,11 @@ final class Declaration {
         return given.contains(option);
     }
 
+    /** Whether the mode is DECLARE, or an UPDATE that has nothing to overwrite. */
+    boolean isPlainDeclaration() {
+        return mode == Mode.DECLARE || (mode == Mode.UPDATE && given.stream().noneMatch(Option::isUpdatable));
+    }
+
     boolean hasGuarantee() {
         return given.stream().anyMatch(Option::isGuarantee);
     }

@@ -30,7 +30,7 @@ record GroupPlanner(Declaration wanted, StoredQueues stored, Plan plan) {
 
     /** Whether the request is more than a producer's declaration of an existing queue. */
     private boolean needsGroup() {
-        return wanted.mode != Mode.DECLARE
+        return !wanted.isPlainDeclaration()
                 || !stored.exists(wanted.queue)
                 || wanted.has(Option.ONDEAD)
                 || (wanted.has(Option.TRACKED) && stored.tracking(wanted.queue) == null);

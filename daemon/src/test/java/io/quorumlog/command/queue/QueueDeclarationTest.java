@@ -134,6 +134,8 @@ final class QueueDeclarationTest {
             <queue> GROUP a; <queue> GROUP workers | DECLARE q MAXDELIVER 9 | -
             <queue> GROUP a; <queue> GROUP workers | DECLARE q ORDERBY k | workers
             <queue> GROUP a; <queue> GROUP workers | UPDATE q GROUP a | a
+            <queue> GROUP a; <queue> GROUP workers | UPDATE q SCHEDULED 1 | -
+            <queue> GROUP a; <queue> GROUP workers | UPDATE q ORDERBY k | workers
             <queue> ONDEAD $ | OPEN q:dead GROUP on-dead:workers | on-dead:workers
             """)
     void groupIsResolved(final String state, final String request, final String group) {
