@@ -184,6 +184,9 @@ public final class QueueOptions {
             throw new JobsException("CONFLICT the queue '" + queue + "' is ordered by '" + values.get("orderby")
                     + "', but is declared with '" + field + "'");
         }
+        if (field != null && values.containsKey("unordered")) {
+            throw new JobsException("CONFLICT the queue '" + queue + "' has strictOrder off, which excludes orderBy");
+        }
         if (declared.isStrict() && !isStrict()) {
             throw new JobsException("CONFLICT the queue '" + queue
                     + "' has a limit without strict order, but is declared with strict order");

@@ -113,6 +113,10 @@ final class TestWorkerTest extends RetryingTest {
         assertFinds(
                 "without strict order",
                 assertThrows(JobsException.class, () -> jobs.declare("mail", defaults.maxInFlight(1))));
+        jobs.declare("files", defaults.maxInFlight(1).strictOrder(false));
+        assertFinds(
+                "excludes orderBy",
+                assertThrows(JobsException.class, () -> jobs.declare("files", defaults.orderBy("a"))));
     }
 
     @Test
