@@ -99,7 +99,7 @@ class OutageIT extends Applications {
         assertHas(
                 output.getAll(),
                 "could not start the listeners of [" + queue + "-other]: a worker needs a group with REDELIVER",
-                "could not declare the queue 'taken': the stream 'taken:scheduled' serves another purpose",
+                "could not declare the queue 'taken': CONFLICT the stream 'taken:scheduled' serves another purpose",
                 "could not register the recurring job 'a'");
     }
 

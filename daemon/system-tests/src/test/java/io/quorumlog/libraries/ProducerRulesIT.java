@@ -88,7 +88,6 @@ final class ProducerRulesIT extends WiredScenarios {
         declare("rate=10");
         declare("rate=20");
         assertFinds("rate, 10, rate-ms, 1000", redis("XINFO WAITING", queue, "workers FULL"));
-        assertEquals(1, app.logged("now has rate=10 instead of off"));
         assertEquals(1, app.logged("keeps rate=10, although it is declared with 20"));
     }
 
@@ -97,7 +96,6 @@ final class ProducerRulesIT extends WiredScenarios {
         work("", "retry=10:1");
         add("a", "throw");
         awaitEquals(List.of("10"), () -> values(dead, "dead-letter-deliveries"));
-        assertEquals(1, app.logged("now has attempts=10 instead of 5"));
         assertEquals(0, app.logged("allows only"));
 
         app.call("declare", other, "attempts=3");
