@@ -138,10 +138,10 @@ test('text from another language stays readable, and no field poses as the resul
 
 test('the remedy names the right for the whole call, and not for its first command', async t => {
     const {link, mail} = scripted(t);
+    link.once('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
+    await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
     link.always('XQUEUE', new JobsError("NOPERM 'xqueue' without the right read=mail"));
     await assert.rejects(mail.pause(), {kind: 'forbidden', message: /the right manage=mail/});
-    link.always('XINFO', new JobsError("NOPERM 'xinfo' without the right read=mail"));
-    await assert.rejects(mail.submit(FIELDS), {kind: 'forbidden', message: /the right add=mail/});
 });
 
 test("only a plain job's ID in place of a key gets a warning, once", async t => {
