@@ -3,6 +3,8 @@ package io.quorumlog.sim;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.CommittedLog;
+import io.quorumlog.sim.invariant.PlainRead;
 import io.quorumlog.sim.invariant.RunsHoldTheirEntries;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.NullMarked;
 final class CarryingLiveness {
     /** Of one run. A second step may follow if the members' files end at different indexes. */
     private static final int MOST_COPIES = 4;
+
+    private static final int BLOCK_MS = 3_000;
 
     private final Simulation simulation;
     private final RunsHoldTheirEntries runs;
@@ -37,15 +41,35 @@ final class CarryingLiveness {
         if (mayCarryAll && simulation.leader().log().level() >= Level.PLAIN_RUNS) {
             erase();
         }
-        if (members.size() > 2 && !plan.disks.isFinite() && random.percent(50)) {
+        if (members.size() > 2 && !plan.disks.isFinite() && random.percent(70)) {
             final SimNode follower = members.get((members.indexOf(simulation.leader()) + 1) % members.size());
             simulation.stalls().onFault();
             follower.wipe();
             follower.start();
+            readWhileCatchingUp(follower);
             simulation.comeToBeWhole();
         }
         simulation.comeToRest();
         PlainLiveness.check(simulation);
+    }
+
+    /** The read is tried after each frame, so it also meets a log that has a table but not yet the runs. */
+    private void readWhileCatchingUp(final SimNode member) {
+        final CommittedLog committed = simulation.invariants().committed();
+        final PlainRead.Start start = new PlainRead.Start(committed.plainTrimmedBefore(committed.lastIndex()), false, false);
+        final PlainRead read = new PlainRead(start, simulation.invariants().member(member.id()));
+        final String words = "READ " + start + " COUNT 1 BLOCK " + BLOCK_MS + " STALE";
+        final SimCaller caller = simulation.newCaller();
+        if (!caller.connectTo(member.id())) {
+            return;
+        }
+        caller.send(words, RequestWording.words(words, null), reply -> {
+            if (reply instanceof Reply.Array page) {
+                simulation.invariants().plainEntries().onPage(read, page.values(), 1, 0);
+            } else if (reply instanceof Reply.Failure failure && failure.code().equals("TRIMMED")) {
+                simulation.invariants().plainEntries().onTrimmed(read, failure);
+            }
+        });
     }
 
     /** Repeats the commands of the CLI. Each step takes bounded time, but their number depends on the log. */

@@ -27,7 +27,7 @@ class CarryingTest {
     @Tag("slow")
     void entriesThatCompactionCarriesStayReadable() {
         assertReached(
-                SeedRange.run(1, 12, seed -> Mix.of(Feature.CARRYING, Feature.FINITE_DISKS, Feature.QUEUES)),
+                SeedRange.run(1, 8, seed -> Mix.of(Feature.CARRYING, Feature.FINITE_DISKS, Feature.QUEUES)),
                 Outcome.CARRIED_BY_COMPACTION,
                 Outcome.CARRIED_ENTRY_READ_ON_FOLLOWER,
                 Outcome.LOG_BEGUN_ANEW);

@@ -183,7 +183,7 @@ final class FaultPlan {
         durationNs = Math.max(
                 random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND + (isFinite ? 8 * SECOND : 0),
                 hasOutages ? 3 * Outages.MAX_TIMEOUTS / 2 * electionTimeoutNs : 0);
-        maxEntryBytes = !isFinite && random.percent(20) ? 100 * KIB : 2 * KIB;
+        maxEntryBytes = !isFinite && random.percent(mix.has(Feature.CARRYING) ? 35 : 20) ? 100 * KIB : 2 * KIB;
         final int usualFileBytes =
                 isFinite ? DiskPlan.FILE_BYTES : 2 * maxEntryBytes + (int) random.betweenByMagnitude(8 * KIB, 64 * KIB);
         pageCache = random.percent(10);

@@ -34,10 +34,10 @@ final class SimCarryingClient {
         caller = new SimCaller(simulation, id, random);
         producer = new SimStreamClient(simulation, id, false, random.split());
         committed = simulation.invariants().committed();
-        messagePercent = random.percent(20) ? 0 : (int) random.between(10, 70);
+        messagePercent = random.percent(30) ? 0 : (int) random.between(10, 70);
         final boolean isFinite = simulation.plan().disks.isFinite();
-        // Otherwise the commands would leave compaction nothing to do.
-        commandPercent = isFinite && random.percent(50) ? 0 : (int) random.between(2, 12);
+        // The commands would leave nothing to do for compaction, or for the erasure that first uses the table.
+        commandPercent = (isFinite || messagePercent == 0) && random.percent(60) ? 0 : (int) random.between(2, 12);
         deletes = random.percent(60);
         bytesLeft = isFinite ? DiskPlan.MIN_DISK_BYTES / 12 : simulation.plan().maxEntryBytes * 12L + 64 * 1024;
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.sim.invariant;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.RoleKind;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * In the committed log, the live runs hold every plain entry that a trim has kept, whole and without a gap. So no state depends on a
- * reader to reveal a loss. A leader copies no entry that it knows to be deleted, and the runs of deleted entries are dropped.
+ * reader to reveal a loss. A leader copies no entry that it knows to be deleted, and carries nothing below its feature level.
  */
 @NullMarked
 public final class RunsHoldTheirEntries extends SimulationInvariant {
@@ -38,13 +39,16 @@ public final class RunsHoldTheirEntries extends SimulationInvariant {
 
     @Override
     void onEntry(final ObservedMember member, final ObservedEntry entry) {
-        if (member.role() != RoleKind.LEADER || !ObservedRun.isRun(entry)) {
+        final boolean isRun = ObservedRun.isRun(entry);
+        final boolean keepsPlain = Agreement.plainTrimmedBefore(entry) < Agreement.trimmedBefore(entry);
+        if (member.role() != RoleKind.LEADER || !(isRun || keepsPlain)) {
             return;
         }
-        final ObservedRun run = ObservedRun.of(entry);
-        final long first = run.firstIndex();
-        if (first < committed.plainTrimmedBefore(member.commitIndex())) {
-            throw broken(member + " copies the deleted entry " + first + " into " + entry);
+        if (committed.nextLevel(member) < Level.PLAIN_RUNS) {
+            throw broken(member + " writes " + entry + ", which the previous release would misread");
+        }
+        if (isRun && ObservedRun.of(entry).firstIndex() < committed.plainTrimmedBefore(member.commitIndex())) {
+            throw broken(member + " copies a deleted entry into " + entry);
         }
     }
 
