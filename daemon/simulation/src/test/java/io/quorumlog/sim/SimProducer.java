@@ -58,6 +58,9 @@ final class SimProducer {
      */
     void checkThatWritesResume() {
         fill();
+        if (random.percent(30)) {
+            new PlainAppendsStop(simulation, random).check();
+        }
         final String refusal = await(this::deleteBacklog);
         check(refusal.isEmpty(), "a deletion is told " + refusal);
 

@@ -1068,6 +1068,22 @@ enum SourceDefect implements KnownMistake {
             "space/MemberCapacity.java",
             "atMost > spare",
             "false"),
+    PLAIN_APPENDS_THAT_IGNORE_THE_DISKS(
+            "60",
+            "a leader accepts plain appends until its disk is full",
+            Mix.of(FINITE_DISKS),
+            Set.of("PlainAppendsStop"),
+            "space/DiskAdmission.java",
+            "return capacity.room(use) < bytes;",
+            "return use != DiskUse.DELIVERIES && capacity.room(use) < bytes;"),
+    RETAIN_BYTES_THAT_MAKES_ROOM_FOR_STREAMS(
+            "60",
+            "retain-bytes deletes plain entries within its limit, although streams have filled the disk",
+            Mix.of(FINITE_DISKS),
+            Set.of("RetentionNeedsConsent"),
+            "space/SizeRetention.java",
+            "|| !isPlainLog()",
+            ""),
     REPLY_READ_BEFORE_COMMIT(
             "61",
             "an origin reads replies and barriers that are not committed",
