@@ -56,7 +56,8 @@ final class CarryingLiveness {
     /** The read is tried after each frame, so it also meets a log that has a table but not yet the runs. */
     private void readWhileCatchingUp(final SimNode member) {
         final CommittedLog committed = simulation.invariants().committed();
-        final PlainRead.Start start = new PlainRead.Start(committed.plainTrimmedBefore(committed.lastIndex()), false, false);
+        final PlainRead.Start start =
+                new PlainRead.Start(committed.plainTrimmedBefore(committed.lastIndex()), false, false);
         final PlainRead read = new PlainRead(start, simulation.invariants().member(member.id()));
         final String words = "READ " + start + " COUNT 1 BLOCK " + BLOCK_MS + " STALE";
         final SimCaller caller = simulation.newCaller();

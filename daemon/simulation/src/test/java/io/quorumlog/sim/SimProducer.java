@@ -142,7 +142,8 @@ final class SimProducer {
     /** STATUS names no command that deletes plain entries. Where they can't all be carried, the leader's warning advises a TRIM. */
     private String reclaimCommand(final SimNode leader) {
         final String command = leader.reclaimCommand();
-        final boolean mayBlock = leader.log().level() < Level.PLAIN_RUNS || simulation.plan().disks.hasRetention();
+        final boolean mayBlock = leader.log().level() < Level.PLAIN_RUNS
+                || simulation.plan().disks.hasRetention();
         return command.isEmpty() && mayBlock && plainBytes() > 0
                 ? "TRIM " + (leader.log().commitWatermark() + 1)
                 : command;

@@ -198,7 +198,8 @@ public final class ReadCommand implements ActiveCommand {
     @Override
     public long pinnedIndex() {
         final long index = promisedIndex();
-        final boolean isCarried = !reader.includesMessages() && index >= log.plainTrimPoint() && index < log.firstIndex();
+        final boolean isCarried =
+                !reader.includesMessages() && index >= log.plainTrimPoint() && index < log.firstIndex();
         return !isCarried && index > log.baseIndex() ? index : Long.MAX_VALUE;
     }
 

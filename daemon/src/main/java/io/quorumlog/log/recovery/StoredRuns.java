@@ -11,6 +11,8 @@ import io.quorumlog.state.FileStateRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.agrona.ExpandableArrayBuffer;
@@ -63,7 +65,7 @@ final class StoredRuns {
         if (from > to) {
             return;
         }
-        final TreeMap<Id, Long> positions = newestCopies();
+        final NavigableMap<Id, Long> positions = newestCopies();
         long next = from;
         for (final Id id : positions.tailMap(new Id(from, 0)).keySet()) {
             if (id.piece == 0 && next <= to && read(id.lastIndex, positions)) {
@@ -81,8 +83,8 @@ final class StoredRuns {
     }
 
     /** Superseded runs are left out, because they may overlap the runs that replaced them. */
-    private TreeMap<Id, Long> newestCopies() {
-        final TreeMap<Id, Long> positions =
+    private NavigableMap<Id, Long> newestCopies() {
+        final NavigableMap<Id, Long> positions =
                 new TreeMap<>(Comparator.comparingLong(Id::lastIndex).thenComparingLong(Id::piece));
         for (final Copy copy : copies) {
             if (!truncations.isSuperseded(copy.position, copy.index)) {
@@ -93,7 +95,7 @@ final class StoredRuns {
     }
 
     /** Reads a run, and joins its pieces. Returns false if a piece is missing. */
-    private boolean read(final long lastIndex, final TreeMap<Id, Long> positions) {
+    private boolean read(final long lastIndex, final Map<Id, Long> positions) {
         length = 0;
         for (int piece = 0; piece == 0 || length < PlainRun.recordLength(records, 0); piece++) {
             final Long position = positions.get(new Id(lastIndex, piece));

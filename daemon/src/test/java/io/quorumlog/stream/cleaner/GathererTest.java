@@ -212,7 +212,8 @@ class GathererTest {
 
     @Test
     void plainEntryKeepsAutoFromRelyingOnCompactionAtThePreviousLevel() {
-        member = new SingleMember(256 * 1024, TableLimits.DEFAULT.withGathering(1000 * AGE_SECONDS, true), Level.OLDEST);
+        member =
+                new SingleMember(256 * 1024, TableLimits.DEFAULT.withGathering(1000 * AGE_SECONDS, true), Level.OLDEST);
         member.ask("APPEND plain", "COMPACTION on");
         interleave(1, 20);
         member.disk.total = 9 * member.log.bytes();
