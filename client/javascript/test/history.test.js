@@ -218,6 +218,23 @@ test('changes reach a job of the test client that waits for its retry', async ()
     assert.deepEqual([attempts, (await handle.status()).state], [[1, 2, 1], 'canceled']);
 });
 
+test('a superseded job of the test client is neither retried nor dead', async t => {
+    const jobs = new TestJobs();
+    const mail = await jobs.declare('mail', {tracked: true});
+    const errors = [new Error('boom'), new Postpone(1000), new Reject('broken')];
+    const onDead = t.mock.fn();
+    await mail.submit({}, {key: 'k'});
+    await jobs.worker(mail, {onDead}).start(async () => {
+        if (errors.length > 0) {
+            await mail.submit({}, {key: 'k', replace: true});
+            throw errors.pop();
+        }
+    });
+    const attempts = (await jobs.runWorker(mail)).map(({attempt, delay}) => [attempt, delay]);
+    assert.deepEqual(attempts, Array(4).fill([1, undefined]));
+    assert.equal(onDead.mock.callCount(), 0);
+});
+
 test('the test client trims a dead job only after onDead, and follows the overlap of a rule', async () => {
     const jobs = new TestJobs();
     const mail = await jobs.declare('mail', {attempts: 1, keepDead: 0, tracked: true});

@@ -77,6 +77,20 @@ class FakeHistoryTest(unittest.TestCase):
         self.assertEqual([1, 1], [each.attempt for each in self.jobs.run_worker(self.mail)])
         self.assertEqual("canceled", handle.status().state)
 
+    def test_superseded_job_is_neither_retried_nor_dead(self) -> None:
+        errors = [KeyError("ada"), Postpone(1), Reject("broken")]
+
+        def handler(job: Job) -> None:
+            if errors:
+                self.mail.submit(FIELDS, key="k", replace=True)
+                raise errors.pop()
+
+        dead: list[Job] = []
+        self.mail.submit(FIELDS, key="k")
+        self.jobs.worker(self.mail, on_dead=dead.append).start(handler)
+        self.assertEqual([(1, None)] * 4, [(each.attempt, each.delay) for each in self.jobs.run_worker(self.mail)])
+        self.assertEqual([], dead)
+
     def test_letter_is_trimmed_only_after_on_dead(self) -> None:
         states: list[str] = []
         self.jobs.declare("mail", attempts=1, keep_dead=0, update=True)

@@ -100,6 +100,9 @@ class MemoryStore {
         if (holder) {
             this.#move(holder, 'unknown');
         }
+        for (const old of submission.replaces ? this.inStates('running') : []) {
+            old.isSuperseded ||= old.jobId !== undefined && suffixOf(old.jobId) === submission.key;
+        }
         const entry = this.#backend.append(job, {dueAt, jobId});
         this.#named.set(jobId, entry).set(keyReference(submission.key), entry);
         this.#notify();

@@ -80,6 +80,15 @@ class RecordedRun {
         }
     }
 
+    /** Ends the job after its run, if a replacement has passed over it. Returns whether it has. */
+    cancelIfSuperseded() {
+        const cancels = this.isRunning && this.#entry.isSuperseded === true;
+        if (cancels) {
+            this.#store.end(this.#entry, 'canceled');
+        }
+        return cancels;
+    }
+
     /** @param {string} [reason] */
     die(reason) {
         if (this.isRunning) {

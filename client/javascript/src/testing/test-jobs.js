@@ -87,6 +87,7 @@ class TestJobs {
                 await run.call(wrapped);
             } catch (error) {
                 run.recordFailure(error, reasonOf(error));
+                run.cancelIfSuperseded();
                 run.die(reasonOf(error));
                 this.#backend.store(entry.queue).trimDead();
                 throw error;

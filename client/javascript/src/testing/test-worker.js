@@ -108,10 +108,11 @@ class TestWorker {
         const {job, context} = run;
         const startedAt = performance.now();
         const {outcome, error, report: undecided} = await this.#endingOf(run);
-        const report = undecided?.forAttempt?.(attempt, 0) ?? undecided;
-        if (report && report.kind !== 'release') {
-            run.recordFailure(error, report.reason);
+        const sent = undecided?.forAttempt?.(attempt, 0) ?? undecided;
+        if (sent && sent.kind !== 'release') {
+            run.recordFailure(error, sent.reason);
         }
+        const report = run.cancelIfSuperseded() ? undefined : sent;
         const dies = report?.kind === 'reject' || (report?.kind === 'fail' && attempt >= policy.attempts);
         let delay;
         if (dies) {

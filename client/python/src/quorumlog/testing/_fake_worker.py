@@ -103,7 +103,9 @@ class FakeWorker(Worker):
             with self._recorder.lock:
                 recording = self._recorder.recording(job.queue)
                 recording.end_attempt(job, report, self._recorder.now(), delay)
-                if delay is None:
+                if recording.cancel_if_superseded(job, self._recorder.now()):
+                    delay = None
+                elif delay is None:
                     dead = recording.end_as_dead(job, self._recorder.now(), report.reason)
         if self._options.listener is not None:
             self._options.listener(JobResult(job, outcome, time.monotonic() - started, error))

@@ -145,6 +145,7 @@ class Recorder:
             is_kept = job.queue in self.tracked_queues
             recording = self.recording(job.queue)
             recording.end_attempt(job, Report("reject", reason=reason, stack=stack_of(error)), self.now(), False)
+            recording.cancel_if_superseded(job, self.now())
             recording.end_run(job, self.now(), "dead" if is_kept else "unknown", reason)
             self.trim_dead(job.queue)
 

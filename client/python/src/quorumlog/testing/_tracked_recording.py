@@ -34,6 +34,7 @@ class TrackedRecording(Recording):
         self.history = RecordedHistory()
         self._taken: dict[int, JobRecord] = {}  # The jobs that run or have ended.
         self._runs: dict[int, Job] = {}
+        self._superseded: set[int] = set()  # The running jobs that a replacement has passed over.
         self._numbers_by_reference: dict[Reference, int] = {}
         self._latest_by_key: dict[str, Reference] = {}
         self._previous_runs: dict[str | None, Reference] = {}  # By the key of their recurring job.
@@ -52,6 +53,9 @@ class TrackedRecording(Recording):
     def add(self, new: NewJob, now: datetime, deduplication_id: str | None = None) -> str:
         if not isinstance(new, NewTrackedJob):
             return super().add(new, now, deduplication_id)
+        if new.replace:
+            same_key = (number for number, run in self._runs.items() if _is_tracked(run) and run.key == new.key)
+            self._superseded.update(number for number in same_key if self._taken[number].state == "running")
         holder = self._holder(new, now)
         if holder is None:
             self._last_serial = max(self._last_serial + 1, int(now.timestamp() * 1000 * _SERIALS_PER_MS))
@@ -147,6 +151,13 @@ class TrackedRecording(Recording):
             self.history.add_failure(running, report, now)
             self._taken[number] = replace(self._taken[number], error=report.reason, max_attempts=report.policy_attempts)
 
+    def cancel_if_superseded(self, job: Job, now: datetime) -> bool:
+        """Ends a job after its run, if a replacement has passed over it. Returns whether it has."""
+        if not self.is_running(job) or self._numbers_by_reference[_reference(job)] not in self._superseded:
+            return False
+        self._end(self._taken[self._numbers_by_reference[_reference(job)]], "canceled", now)
+        return True
+
     def is_running(self, job: Job) -> bool:
         """It is False if the job was canceled, replaced or cleared since its run has begun."""
         return self._runs.get(self._numbers_by_reference.get(_reference(job), 0)) is job
@@ -206,6 +217,7 @@ class TrackedRecording(Recording):
         self.jobs.pop(number, None)
         self._taken.pop(number, None)
         self._runs.pop(number, None)
+        self._superseded.discard(number)
 
     # Canceling and retrying.
 

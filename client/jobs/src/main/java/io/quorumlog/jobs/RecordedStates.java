@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,10 @@ final class RecordedStates {
 
     final Map<RecordedJob, Job> running = new HashMap<>();
     final Map<RecordedJob, Retry> retrying = new HashMap<>();
+
+    /** The running jobs that a replacement has passed over. */
+    final Set<RecordedJob> superseded = new HashSet<>();
+
     private final Map<RecordedJob, JobRecord> ended = new LinkedHashMap<>();
     private final Map<String, RecordedJob> byId = new HashMap<>();
     private final Map<String, String> latestIdByKey = new HashMap<>();
@@ -44,6 +49,7 @@ final class RecordedStates {
         waiting.remove(job);
         running.remove(job);
         retrying.remove(job);
+        superseded.remove(job);
         ended.remove(job);
         byId.remove(job.id());
     }
@@ -53,12 +59,15 @@ final class RecordedStates {
         final Optional<RecordedJob> before = find(reference);
         final Optional<RecordedJob> wasWaiting =
                 before.filter(job -> waiting.jobs.contains(job) || retrying.containsKey(job));
+        final Set<RecordedJob> wereSuperseded = Set.copyOf(superseded);
         change.run();
         final Optional<RecordedJob> after = find(reference);
         return () -> {
             if (!after.equals(before) && find(reference).equals(after)) {
                 after.ifPresent(this::remove);
                 wasWaiting.ifPresent(this::add);
+                superseded.removeIf(
+                        job -> !wereSuperseded.contains(job) && job.key().equals(Optional.ofNullable(reference.key())));
                 before.ifPresent(job -> latestIdByKey.put(job.key().orElseThrow(), job.id()));
             }
         };

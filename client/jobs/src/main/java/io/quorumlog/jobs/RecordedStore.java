@@ -92,6 +92,11 @@ final class RecordedStore implements JobStore {
             return new Receipt(holder.get().id(), false);
         }
         holder.ifPresent(jobs()::remove);
+        if (job.mode() == Submission.Mode.REPLACE) {
+            jobs().running.keySet().stream()
+                    .filter(old -> old.isTracked() && old.key().equals(Optional.ofNullable(job.key())))
+                    .forEach(jobs().superseded::add);
+        }
         final long serial = holder.map(old -> old.serial).orElseGet(recorder::nextSerial);
         final RecordedJob added = new RecordedJob(job, recorder.nextNumber(), serial, recorder.now());
         jobs().add(added);
@@ -291,6 +296,14 @@ final class RecordedStore implements JobStore {
         } else {
             outcome.error = error;
         }
+    }
+
+    boolean cancelIfSuperseded(final RecordedJob job) {
+        final boolean isSuperseded = jobs().superseded.contains(job);
+        if (isSuperseded) {
+            end(job, JobState.CANCELED);
+        }
+        return isSuperseded;
     }
 
     private JobRecord end(final RecordedJob job, final JobState state) {

@@ -331,6 +331,11 @@ final class Recorder implements Backend {
         return contents(recorded.queue()).states.retrying.containsKey(recorded);
     }
 
+    /** Ends a job whose run is over, if a replacement has passed over it. Returns whether it has. */
+    synchronized boolean cancelIfSuperseded(final Run run) {
+        return store(run.recorded().queue()).cancelIfSuperseded(run.recorded());
+    }
+
     /** With an error, the job dies. */
     synchronized void endRun(final Run run, final @Nullable String error) {
         final Job job = run.job();

@@ -130,6 +130,7 @@ public final class TestJobs {
         } catch (Throwable thrown) {
             final String reason = Reasons.of(thrown);
             recorder.onFailure(run, reason, new Report.Details(Stacks.of(thrown), Integer.MAX_VALUE));
+            recorder.cancelIfSuperseded(run);
             recorder.endRun(run, reason);
             throw thrown;
         }

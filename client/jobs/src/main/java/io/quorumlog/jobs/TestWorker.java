@@ -60,10 +60,11 @@ final class TestWorker {
         if (error.isEmpty()) {
             recorder.endRun(run, null);
         }
-        final Report report = ending.report();
-        if (report != null && report.details() != null) {
-            recorder.onFailure(run, Objects.requireNonNull(report.reason()), report.details());
+        final Report sent = ending.report();
+        if (sent != null && sent.details() != null) {
+            recorder.onFailure(run, Objects.requireNonNull(sent.reason()), sent.details());
         }
+        final Report report = recorder.cancelIfSuperseded(run) ? null : sent;
         final Optional<Duration> delay = report == null ? Optional.empty() : apply(report.at(number, 0), run, number);
         final JobResult result = new JobResult(job, ending.outcome(), Link.since(startNs), error);
         Optional.ofNullable(options.listener()).ifPresent(listener -> listener.accept(result));

@@ -206,6 +206,21 @@ final class OutboxSenderTest {
     }
 
     @Test
+    void undoneReplacementSupersedesNoJob() {
+        test.jobs().declare("mail", QueueOptions.defaults().tracked());
+        final JobHandle running = testQueue.submit(submission("k", "old"));
+        testOutbox.onRecorded(undoActions::add);
+        assertThrows(
+                JobFailure.class,
+                () -> test.drain("mail", job -> {
+                    testOutbox.submit(submission("k", "new").replace());
+                    undoActions.forEach(Runnable::run);
+                    throw JobFailure.reject("rolled back");
+                }));
+        assertEquals(JobState.DEAD, running.status().state());
+    }
+
+    @Test
     void testClientSubmitsCancelsAndUndoesTrackedJobs() throws Exception {
         test.jobs().declare("mail", QueueOptions.defaults().tracked());
         testQueue.submit(submission("a", "done"));

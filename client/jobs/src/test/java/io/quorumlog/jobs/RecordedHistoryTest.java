@@ -68,6 +68,25 @@ class RecordedHistoryTest {
     }
 
     @Test
+    void supersededJobIsNeitherRetriedNorDead() throws Exception {
+        final Iterator<Exception> errors = List.of(
+                        new IOException(), JobFailure.postpone(Duration.ofHours(1)), JobFailure.reject("no"))
+                .iterator();
+        final List<Job> dead = new ArrayList<>();
+        queue.submit(Submission.of(Map.of()).key("k"));
+        jobs.worker(queue).onDead(dead::add).start(job -> {
+            if (errors.hasNext()) {
+                queue.submit(Submission.of(Map.of()).key("k").replace());
+                throw errors.next();
+            }
+        });
+        assertEquals(
+                List.of(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+                test.runWorker("mail").stream().map(RecordedAttempt::delay).toList());
+        assertEquals(List.of(), dead);
+    }
+
+    @Test
     void changesReachAJobThatWaitsForItsRetry() throws Exception {
         final JobHandle handle = queue.submit(Submission.of(Map.of()).key("k"));
         final Iterator<Runnable> changes = List.<Runnable>of(
