@@ -83,6 +83,16 @@ test('a later declaration adds an order, but does not change one', async () => {
     await assert.rejects(jobs.declare('files', {maxInFlight: 1}), /strict order/);
 });
 
+test('an order and a limit without strict order conflict, whichever comes first', async () => {
+    const {jobs} = await setUp();
+    const ordered = {orderBy: 'user'};
+    const loose = {maxInFlight: 1, strictOrder: false};
+    await jobs.declare('a', ordered);
+    await assert.rejects(jobs.declare('a', loose), /CONFLICT .* excludes orderBy/);
+    await jobs.declare('b', loose);
+    await assert.rejects(jobs.declare('b', ordered), /CONFLICT .* excludes orderBy/);
+});
+
 test('a timeout uses an attempt, postponing uses none, and only a success keeps its follow-ups', async () => {
     const {jobs, files} = await setUp();
     /** @type {api.Handler[]} */

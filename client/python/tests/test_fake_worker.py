@@ -1,6 +1,7 @@
 import asyncio
 import unittest
 from collections.abc import Callable
+from typing import Any
 from unittest.mock import Mock
 
 from scripted_link import raising
@@ -71,6 +72,12 @@ class FakeWorkerTest(unittest.TestCase):
         self.jobs.declare("files", order_by="user", max_in_flight=2)
         self.assertRaisesRegex(JobsError, "ordered by 'user'", self.jobs.declare, "files", order_by="day")
         self.assertRaisesRegex(JobsError, "strict order", self.jobs.declare, "files", max_in_flight=1)
+
+    def test_an_order_and_a_limit_without_strict_order_conflict_whichever_comes_first(self) -> None:
+        declarations: list[dict[str, Any]] = [{"order_by": "user"}, {"max_in_flight": 1, "strict_order": False}]
+        for queue, (first, second) in (("a", declarations), ("b", declarations[::-1])):
+            self.jobs.declare(queue, **first)
+            self.assertRaisesRegex(JobsError, "CONFLICT .* excludes order_by", self.jobs.declare, queue, **second)
 
     def test_a_timeout_uses_an_attempt_postponing_uses_none_and_only_a_success_keeps_its_follow_ups(self) -> None:
         steps: list[Callable[[Job], object]] = [Job.sleep, raising(Postpone(7)), Job.sleep]

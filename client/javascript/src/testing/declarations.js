@@ -11,21 +11,25 @@ const hasStrictOrder = ({maxInFlight, strictOrder = true}) => maxInFlight === 1 
 
 /** @param {string} queue @param {QueueOptions} stored @param {QueueOptions} declared @returns {QueueOptions} */
 function redeclared(queue, stored, declared) {
-    refuseOtherOrder(queue, stored, declared);
     const {maxInFlight, strictOrder} = stored.maxInFlight === undefined ? declared : stored;
     const guarantees = {orderBy: stored.orderBy ?? declared.orderBy, maxInFlight, strictOrder};
+    requireOrder(queue, guarantees, declared);
     return {...stored, ...guarantees, ...(declared.update ? updated(queue, stored, declared) : {})};
 }
 
-/** @param {string} queue @param {QueueOptions} stored @param {QueueOptions} declared */
-function refuseOtherOrder(queue, stored, declared) {
-    if (stored.orderBy && declared.orderBy && stored.orderBy !== declared.orderBy) {
-        const problem = `is ordered by '${stored.orderBy}', but is declared with '${declared.orderBy}'`;
-        throw new JobsError(`CONFLICT the queue '${queue}' ${problem}`);
+/** @param {string} queue @param {QueueOptions} merged @param {QueueOptions} declared */
+function requireOrder(queue, merged, declared) {
+    const conflict = `CONFLICT the queue '${queue}'`;
+    if (declared.orderBy && declared.orderBy !== merged.orderBy) {
+        throw new JobsError(
+            `${conflict} is ordered by '${merged.orderBy}', but is declared with '${declared.orderBy}'`,
+        );
     }
-    if (hasStrictOrder(declared) && stored.maxInFlight !== undefined && !hasStrictOrder(stored)) {
-        const problem = 'has a limit without strict order, but is declared with strict order';
-        throw new JobsError(`CONFLICT the queue '${queue}' ${problem}`);
+    if (merged.orderBy && merged.strictOrder === false) {
+        throw new JobsError(`${conflict} would have strictOrder off, which excludes orderBy`);
+    }
+    if (hasStrictOrder(declared) && !hasStrictOrder(merged)) {
+        throw new JobsError(`${conflict} has a limit without strict order, but is declared with strict order`);
     }
 }
 

@@ -9,10 +9,12 @@ def has_strict_order(options: Options) -> bool:
 
 
 def redeclared(queue: str, stored: Options, declared: Options) -> Options:
-    _refuse_other_order(queue, stored, declared)
-    added = ["orderby"] if "maxpending" in stored else ["orderby", "maxpending", "unordered"]
+    added = [] if "maxpending" in stored else ["maxpending", "unordered"]
+    if "orderby" not in stored:
+        added.append("orderby")
     applied = [*added, *UPDATABLE] if "update" in declared else added
     new = {**stored, **{name: declared[name] for name in applied if name in declared}}
+    _require_order(queue, new, declared)
     timeout, backoff = int(new["redeliver"]), int(new["backoff"])
     if backoff < timeout and "backoff" in declared:
         mistake = f"a backoff of {backoff} ms, which is below its timeout of {timeout} ms"
@@ -20,10 +22,14 @@ def redeclared(queue: str, stored: Options, declared: Options) -> Options:
     return {**new, "backoff": max(backoff, timeout)}
 
 
-def _refuse_other_order(queue: str, stored: Options, declared: Options) -> None:
-    old, new = stored.get("orderby"), declared.get("orderby")
-    if old and new and old != new:
-        raise JobsError(f"CONFLICT the queue {queue!r} is ordered by {old!r}, but is declared with {new!r}")
-    if has_strict_order(declared) and "maxpending" in stored and not has_strict_order(stored):
+def _require_order(queue: str, merged: Options, declared: Options) -> None:
+    field = merged.get("orderby")
+    if declared.get("orderby", field) != field:
+        problem = f"is ordered by {field!r}, but is declared with {declared['orderby']!r}"
+    elif field and "unordered" in merged:
+        problem = "would have strict_order off, which excludes order_by"
+    elif has_strict_order(declared) and not has_strict_order(merged):
         problem = "has a limit without strict order, but is declared with strict order"
-        raise JobsError(f"CONFLICT the queue {queue!r} {problem}")
+    else:
+        return
+    raise JobsError(f"CONFLICT the queue {queue!r} {problem}")

@@ -49,11 +49,10 @@ final class PolicyMerge {
         next.set(ORDERBY, wanted.resolve(ORDERBY, old.get(ORDERBY)));
         // The limit that ORDERBY implies is nobody's choice, so a declared one replaces it.
         final boolean isImplied = old.has(ORDERBY) && old.number(MAXPENDING) == PolicyOptions.DEFAULT_ORDERED_PENDING;
-        next.set(
-                MAXPENDING,
-                wanted.resolve(MAXPENDING, isImplied && wanted.has(MAXPENDING) ? null : old.get(MAXPENDING)));
+        final String oldLimit = isImplied && wanted.has(MAXPENDING) ? null : old.get(MAXPENDING);
+        next.set(MAXPENDING, wanted.resolve(MAXPENDING, oldLimit));
         // UNORDERED says how a limit counts, so it comes with the first limit.
-        final boolean isFirstLimit = isNewGroup || (next.has(MAXPENDING) && !old.has(MAXPENDING));
+        final boolean isFirstLimit = isNewGroup || (next.has(MAXPENDING) && oldLimit == null);
         next.set(UNORDERED, isFirstLimit ? wanted.value(UNORDERED) : wanted.resolve(UNORDERED, old.get(UNORDERED)));
     }
 

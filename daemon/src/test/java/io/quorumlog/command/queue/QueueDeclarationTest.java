@@ -154,6 +154,7 @@ final class QueueDeclarationTest {
             <queue> MAXPENDING 4 | DECLARE q MAXPENDING 1 | CONFLICT the queue 'q' has MAXPENDING 4, so it lacks
             <queue> MAXPENDING 1 UNORDERED 1 | UPDATE q MAXPENDING 1 | CONFLICT the queue 'q' has MAXPENDING 1 UNORDERED,
             <queue> MAXPENDING 4 UNORDERED 1 | DECLARE q ORDERBY k | CONFLICT the queue 'q' can't have ORDERBY
+            <queue> ORDERBY k | DECLARE q MAXPENDING 1 UNORDERED 1 | CONFLICT the queue 'q' can't have ORDERBY
             XADD q:scheduled 1 f v | DECLARE q SCHEDULED 1 | CONFLICT the stream 'q:scheduled' serves another purpose
             XCFGSET q:scheduled SCHEDULE at q | DECLARE q SCHEDULED 1 | CONFLICT the stream 'q:scheduled' serves
             <group>; <policy> MAXDELIVER 2 DEADLETTER d | OPEN q ONDEAD $ | CONFLICT ONDEAD needs the dead letters in 'q:dead'
