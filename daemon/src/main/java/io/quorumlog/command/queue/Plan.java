@@ -43,11 +43,17 @@ final class Plan {
 
     /** Says why a missing right is needed, and what to do. */
     private String remedy(final List<Option> causes) {
+        final String queue = "the queue " + Names.quoted(wanted.queue);
+        if (causes.isEmpty()) {
+            // The right that the first command lacks would not be enough for the later ones.
+            final String right = "manage=" + Names.shown(wanted.queue);
+            return queue + " or its group must be created, so grant " + right + " " + right + ":*, or run "
+                    + queueCreate() + (wanted.has(Option.SCHEDULED) ? " --scheduled" : "");
+        }
         final String options = causes.stream().map(Option::word).collect(Collectors.joining(" and "));
-        final String need = causes.isEmpty() ? " must be created" : " needs a change for " + options;
         final String cliOptions = causes.stream().map(cause -> cause.cliOption).collect(Collectors.joining(" and "));
-        return "the queue " + Names.quoted(wanted.queue) + need + ", so grant that right, or run " + queueCreate()
-                + (causes.isEmpty() ? "" : " with " + cliOptions);
+        return queue + " needs a change for " + options + ", so grant that right, or run " + queueCreate() + " with "
+                + cliOptions;
     }
 
     /** Returns the start of the CLI command that changes the queue. */

@@ -52,7 +52,7 @@ record SchedulePlanner(Declaration wanted, StoredQueues stored, Plan plan) {
     }
 
     private void planJobSchedule(final String name) {
-        final Option cause = wanted.has(Option.SCHEDULED) ? Option.SCHEDULED : Option.TRACKED;
+        final Option cause = wanted.has(Option.TRACKED) ? Option.TRACKED : Option.SCHEDULED;
         plan.requireSight(stored.maySee(name), StreamRight.MANAGE, name, cause);
         final StreamSettings settings = stored.settings(name);
         final Schedule schedule = settings.schedule();

@@ -101,8 +101,9 @@ final class QueueRightsTest {
             manage=q                | SET q SCHEDULED 1            | manage=q:scheduled; the queue 'q' needs a change for SCHEDULED
             manage=q                | SET q DELAYSTREAM later      | manage=later; the queue 'q' needs a change for DELAYSTREAM
             manage=q manage=q:s*    | DECLARE q TRACKED 1          | manage=q:outcomes; the queue 'q' needs a change for TRACKED
-            add=new                 | DECLARE new                  | consume=new; the queue 'new' must be created
-            consume=new             | DECLARE new                  | manage=new; the queue 'new' must be created
+            add=new                 | DECLARE new                  | consume=new; the queue 'new' or its group must be created, so grant manage=new manage=new:*, or run queue create new
+            consume=new             | DECLARE new SCHEDULED 1      | or run queue create new --scheduled
+            add=q                   | DECLARE q SCHEDULED 1 TRACKED 1 | manage=q:scheduled; the queue 'q' needs a change for TRACKED
             read                    | DECLARE q RATE 1 RATE-MS 100 | command; the queue 'q' needs a change for RATE
             """)
     void refusalNamesTheRightAndTheOption(final String rights, final String request, final String text) {
