@@ -31,14 +31,12 @@ public final class Admission {
      * first catches up with the leader. So no such request is forwarded to a leader that does not know it.
      */
     public static @Nullable Outcome level(final Command command, final int needed, final CommandContext context) {
-        if (context.consensus().level() >= needed) {
+        final int level = context.consensus().level();
+        if (level >= needed) {
             return null;
         }
         final Outcome wait = freshRead(command, context);
-        return wait != null
-                ? wait
-                : context.fail("ERR " + command + " needs feature level " + needed + ", but the cluster has level "
-                        + context.consensus().level() + "; upgrade all members, and run: level " + needed);
+        return wait != null ? wait : context.fail(LevelMessages.needs(command.toString(), needed, level));
     }
 
     private static @Nullable Outcome freshRead(final Command command, final CommandContext context) {

@@ -11,6 +11,7 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
+import io.quorumlog.status.LevelMessages;
 import org.jspecify.annotations.Nullable;
 
 /** TRIM deletes the plain entries below an index. With KEEP, it only has the files there cleaned. Both are safe to repeat. */
@@ -56,9 +57,9 @@ public final class TrimLogCommand implements ConnectionHandler {
 
     private Result clean(final CommandContext context, final Result result) {
         final LogView log = context.log();
-        if (context.consensus().level() < Level.PLAIN_RUNS) {
-            return result.error("ERR TRIM with KEEP needs feature level " + Level.PLAIN_RUNS
-                            + ": upgrade all members, and run the command 'level " + Level.PLAIN_RUNS + "'")
+        final int level = context.consensus().level();
+        if (level < Level.PLAIN_RUNS) {
+            return result.error(LevelMessages.needs("TRIM with KEEP", Level.PLAIN_RUNS, level))
                     .atOnce();
         }
         if (obstacle != null) {
