@@ -131,6 +131,15 @@ final class QueueCreateTest {
     }
 
     @Test
+    void orderLowersTheHighestLimit() {
+        final String expected = "--max-in-flight needs a number from 1 to 100000, not '100001'";
+
+        assertEquals(
+                new Result(2, "", "client: nothing was sent: " + expected + "\n"),
+                create("--order-by k --max-in-flight 100001", ran()));
+    }
+
+    @Test
     void commandsArePrintedAsTheyWouldBeTyped() {
         final String reply = ran(command("XGROUP", "CREATE", "q", "a \"b\"", "0"), command("XCFGSET", "q", "\n"));
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Translates the flags of {@code queue create} into XQUEUE SET. It checks each value alone; the node checks their combination. */
+/** Translates the flags of {@code queue create} into XQUEUE SET. It checks the range of each value; the node checks their combination. */
 final class QueueFlags {
     static final String TRIM_ACKED = "--trim-acked";
 
@@ -49,6 +49,8 @@ final class QueueFlags {
             KEEP_DEAD,
             KEEP_RESULTS);
 
+    private static final int MAX_NUMBER = Integer.MAX_VALUE;
+    private static final int MAX_ORDERED_IN_FLIGHT = 100_000;
     private static final long MAX_DURATION_DAYS = 36_500;
     private static final Duration MIN_RATE_SPAN = Duration.ofMillis(100);
     private static final Duration MAX_RATE_SPAN = Duration.ofDays(31);
@@ -67,16 +69,17 @@ final class QueueFlags {
     }
 
     private byte[][] translate(final Session session) {
+        final int mostInFlight = options.has(ORDER_BY) ? MAX_ORDERED_IN_FLIGHT : MAX_NUMBER;
         add(QueueCommand.GROUP, "GROUP", session::payload);
         add(TIMEOUT, "REDELIVER", word -> durationMs(TIMEOUT, word));
         add(BACKOFF, "BACKOFF", word -> durationMs(BACKOFF, word));
-        add(ATTEMPTS, "MAXDELIVER", word -> number(ATTEMPTS, word, 1));
-        add(MAX_IN_FLIGHT, "MAXPENDING", word -> number(MAX_IN_FLIGHT, word, 1));
+        add(ATTEMPTS, "MAXDELIVER", word -> number(ATTEMPTS, word, 1, MAX_NUMBER));
+        add(MAX_IN_FLIGHT, "MAXPENDING", word -> number(MAX_IN_FLIGHT, word, 1, mostInFlight));
         add(STRICT_ORDER, "UNORDERED", QueueFlags::unordered);
         add(ORDER_BY, "ORDERBY", session::payload);
         options.value(RATE).map(QueueFlags::rate).ifPresent(words::addAll);
-        add(KEEP_ENDED, "TRIMACKED", word -> number(KEEP_ENDED, word, 0));
-        add(KEEP_DEAD, "KEEPLAST", word -> isOff(word) ? "OFF" : number(KEEP_DEAD, word, 0));
+        add(KEEP_ENDED, "TRIMACKED", word -> number(KEEP_ENDED, word, 0, MAX_NUMBER));
+        add(KEEP_DEAD, "KEEPLAST", word -> isOff(word) ? "OFF" : number(KEEP_DEAD, word, 0, MAX_NUMBER));
         add(KEEP_RESULTS, "JOBS-MAXAGE", word -> durationMs(KEEP_RESULTS, word));
         add(DELAY_STREAM, "DELAYSTREAM", session::payload);
 
@@ -108,10 +111,10 @@ final class QueueFlags {
         return isOff(strictOrder) ? "1" : "OFF";
     }
 
-    private static long number(final String flag, final byte[] word, final long least) {
+    private static long number(final String flag, final byte[] word, final int least, final int most) {
         final long number = Words.number(Words.text(word));
-        if (number < least || number > Integer.MAX_VALUE) {
-            final String range = "a number from " + least + " to " + Integer.MAX_VALUE;
+        if (number < least || number > most) {
+            final String range = "a number from " + least + " to " + most;
             throw wrong(flag, flag.equals(KEEP_DEAD) ? "off, or " + range : range, word);
         }
         return number;
@@ -134,7 +137,7 @@ final class QueueFlags {
         final long jobs = Words.number(parts[0]);
         final Duration span = parts.length == 2 ? TimeText.duration(parts[1]) : null;
         if (jobs < 1
-                || jobs > Integer.MAX_VALUE
+                || jobs > MAX_NUMBER
                 || span == null
                 || span.compareTo(MIN_RATE_SPAN) < 0
                 || span.compareTo(MAX_RATE_SPAN) > 0) {
