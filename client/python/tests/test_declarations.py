@@ -65,9 +65,9 @@ class DeclarationsTest(ScriptedTest):
             self.assertRaisesRegex(JobsError, remedy, self.worker().start, print)
 
     def test_wrong_arguments_send_nothing(self) -> None:
-        self.assertRaisesRegex(
-            ValueError, "attempts must be positive", self.jobs.declare, "mail", attempts=0, update=True
-        )
+        for argument in ("attempts", "timeout", "backoff", "max_in_flight"):
+            self.assertRaisesRegex(JobsError, f"{argument} needs a positive", self.jobs.declare, "a", **{argument: 0})
+        self.assertRaisesRegex(JobsError, "rate needs a positive", self.jobs.declare, "a", rate=(0, 1), lazy=True)
         self.assertRaisesRegex(TypeError, "keep_dead needs a number", self.jobs.declare, "mail", keep_dead=True)
         self.assertEqual([], self.link.requests(""))
 

@@ -12,7 +12,7 @@ from .._connection.link import Link
 from .._connection.settings import Settings
 from .._producer.awaitables import awaitable
 from .._producer.producer import Producer
-from .._setup.options import Options, check_options, check_tracking, check_update, warn_of_mistakes
+from .._setup.options import Options, check_options, warn_of_mistakes
 from .._setup.setup import Setup
 from .._tracked.job_poller import JobPoller
 from .._values.fields import Duration, millis, seconds
@@ -122,8 +122,6 @@ class Jobs:
         options = {option: value for option, value in given.items() if value is not None}
         if update:
             options["update"] = 1
-        check_tracking(options)
-        check_update(options)
         check_options(options)
         warn_of_mistakes(name, options)
         if lazy:

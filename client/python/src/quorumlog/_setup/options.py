@@ -11,6 +11,16 @@ _DEFAULT_BACKOFF_MS = 600_000
 
 UPDATABLE = ("redeliver", "backoff", "maxdeliver", "keeplast")
 
+_POSITIVE = {
+    "redeliver": "timeout",
+    "backoff": "backoff",
+    "maxdeliver": "attempts",
+    "maxpending": "max_in_flight",
+    "rate": "rate",
+    "rate-ms": "rate",
+    "jobs-maxage": "keep_results",
+}
+
 # The values that were given, under the names that the cluster reports them with. "tracked" and "update" are flags.
 Options = Mapping[str, str | int]
 
@@ -20,33 +30,23 @@ def setting_text(value: bytes | int) -> str:
 
 
 def check_options(options: Options) -> None:
-    kept = options.get("trimacked", 0)
-    if not str(kept).isdecimal():
-        raise JobsError(f"keep_ended needs a number of jobs, such as 10_000, not {kept!r}")
-    for name, argument in (("maxdeliver", "attempts"), ("maxpending", "max_in_flight"), ("rate", "rate")):
-        if isinstance(options.get(name), float) or str(options.get(name)).startswith("-"):
-            raise JobsError(f"{argument} needs a whole number that is not negative, not {options[name]!r}")
+    """Finds the mistakes that a node would otherwise report only at a lazy queue's first use."""
+    for name, argument in _POSITIVE.items():
+        value = options.get(name, 1)
+        if not str(value).isdecimal() or int(value) == 0:
+            kind = "whole number" if name in ("maxdeliver", "maxpending", "rate") else "duration"
+            raise JobsError(f"{argument} needs a positive {kind}, not {value!r}")
+    ended, dead = options.get("trimacked", 0), options.get("keeplast", 0)
+    if not str(ended).isdecimal():
+        raise JobsError(f"keep_ended needs a number of jobs, such as 10_000, not {ended!r}")
+    if not isinstance(dead, int) or isinstance(dead, bool):
+        raise TypeError(f"keep_dead needs a number of dead jobs, such as 1000, not {dead!r}")
+    if dead < 0:
+        raise ValueError(f"keep_dead must not be negative, but is {dead}")
     if "unordered" in options and ("maxpending" not in options or "orderby" in options):
         raise JobsError("turning strict_order off needs max_in_flight, and excludes order_by")
-
-
-def check_tracking(options: Options) -> None:
     if "jobs-maxage" in options and "tracked" not in options:
         raise JobsError("keep_results needs tracked=True")
-    if options.get("jobs-maxage") == 0:
-        raise JobsError("keep_results needs a positive duration")
-
-
-def check_update(options: Options) -> None:
-    kept = options.get("keeplast", 0)
-    if not isinstance(kept, int) or isinstance(kept, bool):
-        raise TypeError(f"keep_dead needs a number of dead jobs, such as 1000, not {kept!r}")
-    if kept < 0:
-        raise ValueError(f"keep_dead must not be negative, but is {kept}")
-    if "update" in options:
-        for name, argument in (("redeliver", "timeout"), ("maxdeliver", "attempts")):
-            if not str(options.get(name, 1)).isdecimal() or int(options.get(name, 1)) == 0:
-                raise ValueError(f"with update, {argument} must be positive, but is {options[name]!r}")
 
 
 def with_defaults(options: Options) -> Options:
@@ -54,21 +54,14 @@ def with_defaults(options: Options) -> Options:
     return {"redeliver": timeout, "backoff": max(_DEFAULT_BACKOFF_MS, timeout), "maxdeliver": 5, **options}
 
 
-def backoff_mistake(queue: str, options: Options) -> str | None:
-    """Explains a backoff that was probably meant as the first delay."""
-    policy = with_defaults(options)
-    timeout, backoff = int(policy["redeliver"]), int(policy["backoff"])
-    if backoff >= timeout:
-        return None
-    return (
-        f"the queue {queue!r} can't be created with a backoff of {backoff} ms, which is below its timeout of"
-        f" {timeout} ms; backoff is the longest delay, so set the first one in the retry policy of a worker or a route"
-    )
-
-
 def warn_of_mistakes(queue: str, options: Options) -> None:
     """These are no errors, because such a declaration works if the queue exists."""
-    if mistake := backoff_mistake(queue, options):
-        log.warning("%s", mistake)
+    policy = with_defaults(options)
+    if "update" not in options and int(policy["backoff"]) < int(policy["redeliver"]):
+        message = (
+            "the queue %r can't be created with a backoff of %s ms, which is below its timeout of %s ms;"
+            " backoff is the longest delay, so set the first one in the retry policy of a worker or a route"
+        )
+        log.warning(message, queue, policy["backoff"], policy["redeliver"])
     if queue.endswith(DEAD_SUFFIX):
         log.warning("a worker of %r can delete the dead letters that it handles; use the option on_dead instead", queue)
