@@ -7,7 +7,6 @@ const {inspect} = require('node:util');
 const {JobsError} = require('../values/errors.js');
 const {checkOptions, DEAD_SUFFIX, required} = require('../values/fields.js');
 
-const DEFAULT_GROUP = 'workers';
 const DEFAULT_TIMEOUT_MS = 30_000;
 const DEFAULT_BACKOFF_MS = 600_000;
 
@@ -17,26 +16,10 @@ const DEFAULT_BACKOFF_MS = 600_000;
  * @param {QueueOptions} options
  */
 function declaredPolicy(queue, options) {
-    const {group = DEFAULT_GROUP, timeout = DEFAULT_TIMEOUT_MS, attempts = 5} = options;
+    const {group = 'workers', timeout = DEFAULT_TIMEOUT_MS, attempts = 5} = options;
     const backoff = options.backoff ?? Math.max(DEFAULT_BACKOFF_MS, timeout);
     const isLimited = options.maxInFlight !== undefined || options.orderBy !== undefined;
     return {queue, group, timeout, backoff, attempts, isLimited, deadLetters: queue + DEAD_SUFFIX};
-}
-
-/**
- * Explains a backoff that was probably meant as the first delay.
- * @param {string} queue
- * @param {QueueOptions} options
- */
-function backoffMistake(queue, options) {
-    const {timeout, backoff} = declaredPolicy(queue, options);
-    if (!(Number(backoff) < Number(timeout))) {
-        return undefined;
-    }
-    return (
-        `the queue '${queue}' can't be created with a backoff of ${backoff} ms, which is below its timeout of` +
-        ` ${timeout} ms; backoff is the longest delay, so set the first one in the retry policy of a worker or a route`
-    );
 }
 
 /**
@@ -46,9 +29,11 @@ function backoffMistake(queue, options) {
  * @param {import('../values/log.js').Log} log
  */
 function warnOfMistakes(queue, options, log) {
-    const mistake = backoffMistake(queue, options);
-    if (mistake) {
-        log.warn(mistake);
+    const {timeout, backoff} = declaredPolicy(queue, options);
+    if (!options.update && Number(backoff) < Number(timeout)) {
+        const problem = `can't be created with a backoff of ${backoff} ms, which is below its timeout of ${timeout} ms`;
+        const remedy = 'backoff is the longest delay, so set the first one in the retry policy of a worker or a route';
+        log.warn(`the queue '${queue}' ${problem}; ${remedy}`);
     }
     if (queue.endsWith(DEAD_SUFFIX)) {
         log.warn(`a worker of '${queue}' can delete the dead letters that it handles; use the option onDead instead`);
@@ -89,22 +74,14 @@ function checkKeepDead({keepDead = 0}) {
 }
 
 /** @param {QueueOptions} options */
-function checkUpdate({update = false}) {
-    if (typeof update !== 'boolean') {
-        throw new TypeError(`update must be a boolean, not ${JSON.stringify(update)}`);
-    }
-}
-
-/** @param {QueueOptions} options */
-function checkTracking({tracked = false, keepResults}) {
-    if (typeof tracked !== 'boolean') {
-        throw new TypeError(`tracked must be a boolean, not ${JSON.stringify(tracked)}`);
+function checkFlags({update = false, tracked = false, keepResults}) {
+    for (const [name, value] of Object.entries({update, tracked})) {
+        if (typeof value !== 'boolean') {
+            throw new TypeError(`${name} must be a boolean, not ${JSON.stringify(value)}`);
+        }
     }
     if (keepResults !== undefined && !tracked) {
         throw new TypeError('keepResults needs the option tracked, because only tracked jobs have results');
-    }
-    if (keepResults !== undefined) {
-        checkPositive('keepResults', keepResults);
     }
 }
 
@@ -112,15 +89,6 @@ function checkTracking({tracked = false, keepResults}) {
 function checkPositive(name, value) {
     if (!/^[1-9]\d*$/.test(String(value))) {
         throw new RangeError(`${name} must be a positive whole number, but is ${value}`);
-    }
-}
-
-/** @param {Record<string, unknown>} numbers */
-function checkGivenNumbers(numbers) {
-    for (const [name, value] of Object.entries(numbers)) {
-        if (value !== undefined) {
-            checkPositive(name, value);
-        }
     }
 }
 
@@ -133,10 +101,13 @@ function checkQueueOptions(options) {
     checkOrder(options);
     checkKeepEnded(options);
     checkKeepDead(options);
-    checkUpdate(options);
-    checkTracking(options);
-    const {timeout, backoff, attempts, maxInFlight, rate, group, orderBy} = options;
-    checkGivenNumbers({timeout, backoff, attempts, maxInFlight});
+    checkFlags(options);
+    const {timeout, backoff, attempts, maxInFlight, keepResults, rate, group, orderBy} = options;
+    for (const [name, value] of Object.entries({timeout, backoff, attempts, maxInFlight, keepResults})) {
+        if (value !== undefined) {
+            checkPositive(name, value);
+        }
+    }
     if (rate) {
         checkPositive('rate.jobs', rate.jobs);
         checkPositive('rate.per', rate.per);
