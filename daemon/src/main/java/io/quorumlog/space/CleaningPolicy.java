@@ -337,13 +337,15 @@ final class CleaningPolicy {
 
     /** Whether cleaning would free this much, almost regardless of how much it had to copy. */
     boolean couldFree(final long bytes) {
-        return samples.bestEnd(Long.MAX_VALUE, Short.MAX_VALUE, bytes, stepBytes(), Short.MAX_VALUE) > 0;
+        return samples.bestEnd(Long.MAX_VALUE, Short.MAX_VALUE, bytes, stepBytes(), Short.MAX_VALUE, true) > 0;
     }
 
     long bestEnd(final long limit, final boolean keepsPlain) {
         final int price = isQueueStalled ? STALLED_QUEUE_PRICE : isUrgent() ? URGENT_PRICE : 1;
         final int plainPrice = keepsPlain ? Math.min(price, URGENT_PRICE) : 0;
-        return samples.bestEnd(limit, price, capacity.fileBytes() / 2, stepBytes(), plainPrice);
+        // The next size trim would delete the new runs too, and they would cause yet more carrying.
+        final boolean carriesForRuns = !retention.limitsCarrying();
+        return samples.bestEnd(limit, price, capacity.fileBytes() / 2, stepBytes(), plainPrice, carriesForRuns);
     }
 
     /** Whether messages are about to be refused. */

@@ -64,13 +64,19 @@ final class ReclaimAdvice {
                 + (release.isEmpty() ? "" : ". Then " + release);
     }
 
-    /** Names the lowest index that frees enough, because a TRIM deletes plain entries for good. */
+    /**
+     * Names the lowest index that frees enough, because a TRIM deletes plain entries for good. An index in the log's files deletes all
+     * carried entries, so none is named if fewer of those would do.
+     */
     private String forPlainEntries(final long lackedBytes) {
-        final long end = log.trimming().firstIndexWithin(log.bytes() - lackedBytes - capacity.fileBytes());
+        final long wantedBytes = lackedBytes + capacity.fileBytes();
+        final long end = log.trimming().firstIndexWithin(log.bytes() - wantedBytes);
         final long freedBytes = log.offsets().near(end) - log.offsets().start();
         final boolean helps = end > log.nextFirstIndex() && freedBytes >= lackedBytes;
-        return "free some space"
-                + (helps ? ", or " + describe("TRIM " + end, true) : "")
+        final String trim = samples.carriedBytes() > wantedBytes
+                ? ", or delete the oldest plain entries with TRIM"
+                : helps ? ", or " + describe("TRIM " + end, true) : "";
+        return "free some space" + trim
                 + ". To have the oldest plain entries deleted in time, set or lower retain-bytes or retain-ms";
     }
 

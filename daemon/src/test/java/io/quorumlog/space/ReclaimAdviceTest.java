@@ -140,4 +140,30 @@ final class ReclaimAdviceTest {
         write(1, find("send (TRIM \\d+) to release the space; that deletes the plain entries", error));
         write(1, "APPEND plain");
     }
+
+    @Test
+    void noIndexIsNamedThatDeletesFarMoreCarriedEntriesThanNeeded() {
+        start(Level.NEWEST, "auto", Retained.ALL);
+        write(50, "APPEND " + "p".repeat(2000));
+        leader.ask("TRIM " + (leader.log.lastIndex() + 1) + " KEEP");
+        cluster.run(10_000);
+
+        final String error = untilRefused(i -> "APPEND " + "p".repeat(2000));
+
+        assertFalse(error.contains("send TRIM"), error);
+        find("(delete the oldest plain entries with TRIM)", error);
+    }
+
+    @Test
+    void carriedEntriesDoNotKeepRetainBytesFromTrimmingAPlainLog() {
+        start(Level.NEWEST, "auto", new Retained(4 << 20, 0, 0));
+        write(6, "APPEND " + "p".repeat(2000));
+        write(200, CAPPED);
+        write(1, "DEL capped");
+
+        write(1000, "APPEND " + "p".repeat(2000));
+
+        final long keptBytes = 2000L * leader.ask("READ 0 COUNT 1000").split("\\$2000 ", -1).length;
+        assertTrue(keptBytes > leader.log.bytes() * 8 / 10, keptBytes + " of " + leader.log.bytes() + " bytes");
+    }
 }

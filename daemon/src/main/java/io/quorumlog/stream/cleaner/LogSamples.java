@@ -175,6 +175,7 @@ public final class LogSamples {
         sample.rootIndex = 0;
         sample.kind = RecordKind.TABLE;
         sample.isLive = false;
+        sample.isRun = false;
         boolean isNode = true;
         for (long at = index; at > Math.max(log.baseIndex(), index - MAX_PATH_ENTRIES); at--) {
             cursor.seek(at);
@@ -192,8 +193,8 @@ public final class LogSamples {
                 sample.index = at;
                 sample.kind = kind;
                 sample.isLive = RecordKind.holdsMessages(kind);
+                sample.isRun = sample.isLive && PlainRun.isRun(entry);
                 if (sample.isLive) {
-                    sample.isRun = PlainRun.isRun(entry);
                     sample.id.set(anyMessage(entry));
                     sample.nameLength = MessageEntry.nameLength(entry);
                     sample.name.putBytes(
@@ -287,20 +288,29 @@ public final class LogSamples {
 
     /** An upper estimate of what the cleaner has written to the untrimmed log. The part without samples counts too. */
     public long copiedBytes() {
-        return upperBytes(RecordKind::isCopy, log.nextFirstIndex());
+        return upperBytes(sample -> RecordKind.isCopy(sample.kind), log.nextFirstIndex());
     }
 
-    /** An upper estimate of the messages and copies in the files, live or not. */
+    /** An upper estimate of the messages and their copies in the files, live or not. Runs hold plain entries, so they do not count. */
     public long messageBytes() {
-        return upperBytes(RecordKind::holdsMessages, log.baseIndex() + 1);
+        return upperBytes(sample -> RecordKind.holdsMessages(sample.kind) && !sample.isRun, log.baseIndex() + 1);
     }
 
-    private long upperBytes(final Predicate<Byte> isCounted, final long fromIndex) {
+    /** An estimate of the carried plain entries that are not deleted. */
+    public long carriedBytes() {
+        long bytes = 0;
+        for (final Sample sample : samples) {
+            bytes += sample.isLive && sample.isRun ? sample.bytes : 0;
+        }
+        return bytes;
+    }
+
+    private long upperBytes(final Predicate<Sample> isCounted, final long fromIndex) {
         long bytes = 0;
         int count = 0;
         for (int i = 0; i < samples.size(); i++) {
             final Sample sample = samples.get(i);
-            if (isCounted.test(sample.kind) && sample.index >= fromIndex) {
+            if (isCounted.test(sample) && sample.index >= fromIndex) {
                 bytes += sample.bytes;
                 count++;
             }
@@ -320,22 +330,30 @@ public final class LogSamples {
      *
      * @param stepBytes the live bytes of one step, which may write the row of each stream again
      * @param plainPrice the same for copying plain entries that are not trimmed, at most {@code price}; 0 if they count as garbage
+     * @param carriesForRuns whether deleted runs are worth carrying the plain entries before them
      * @return an index up to {@code limit}; 0 if no part with at least {@code leastGarbage} is worth it
      */
     public long bestEnd(
-            final long limit, final int price, final long leastGarbage, final long stepBytes, final int plainPrice) {
+            final long limit,
+            final int price,
+            final long leastGarbage,
+            final long stepBytes,
+            final int plainPrice,
+            final boolean carriesForRuns) {
         final double overhead = Math.min(1, 2.0 * rewrittenBytes() / Math.max(1, stepBytes));
         long garbage = -streams.checkpointBytes();
         long live = streams.checkpointBytes();
         long bestGain = 0;
         long best = 0;
+        boolean hasCarried = false;
         for (int i = firstUnreleased(); i < samples.size() && samples.get(i).index < limit; i++) {
             final Sample sample = samples.get(i);
             final boolean isCarried = plainPrice > 0 && isPlain(sample);
             long cost = sample.isLive || isCarried ? sample.bytes : 0;
             cost += sample.kind == RecordKind.MESSAGE ? (long) (cost * overhead) : 0;
             live += isCarried ? cost * price / plainPrice : cost;
-            garbage += sample.bytes - cost;
+            hasCarried |= isCarried;
+            garbage += sample.isRun && hasCarried && !carriesForRuns ? 0 : sample.bytes - cost;
             if (garbage >= leastGarbage && price * garbage - live > bestGain) {
                 bestGain = price * garbage - live;
                 best = sample.index + 1;
