@@ -33,7 +33,8 @@ final class ClusterBackend implements Backend {
             return;
         }
         jobs.link.retry(() -> {
-            if (!jobs.setup.declareIfLazy(queue).contains(options.values)) {
+            final List<Map<String, String>> applied = jobs.setup.declareIfLazy(queue);
+            if (applied.isEmpty() || !applied.get(applied.size() - 1).equals(options.values)) {
                 jobs.setup.declare(queue, options.values);
             }
             return true;

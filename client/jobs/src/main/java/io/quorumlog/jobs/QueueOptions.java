@@ -161,7 +161,7 @@ public final class QueueOptions {
         later.values.forEach((name, value) -> {
             final boolean isMissing = switch (name) {
                 case "orderby", "maxpending", "rate", "rate-ms" -> !values.containsKey(name);
-                case "unordered" -> !values.containsKey("maxpending") && !values.containsKey("orderby");
+                case "unordered" -> !values.containsKey("maxpending");
                 default -> false;
             };
             if (isMissing || (updates && UPDATABLE.contains(name))) {
@@ -184,8 +184,9 @@ public final class QueueOptions {
             throw new JobsException("CONFLICT the queue '" + queue + "' is ordered by '" + values.get("orderby")
                     + "', but is declared with '" + field + "'");
         }
-        if (field != null && values.containsKey("unordered")) {
-            throw new JobsException("CONFLICT the queue '" + queue + "' has strictOrder off, which excludes orderBy");
+        if (values.containsKey("orderby") && values.containsKey("unordered")) {
+            throw new JobsException(
+                    "CONFLICT the queue '" + queue + "' would have strictOrder off, which excludes orderBy");
         }
         if (declared.isStrict() && !isStrict()) {
             throw new JobsException("CONFLICT the queue '" + queue

@@ -216,13 +216,14 @@ final class QueueSetup implements Policies.Source {
         defaultAttempts.merge(queue, attempts, Math::max);
     }
 
+    /** A repeated update moves to the end, because the latest one must run last. */
     void declareLater(final String queue, final Map<String, String> options) {
-        undeclared.merge(
-                queue,
-                List.of(options),
-                (earlier, added) -> Stream.concat(earlier.stream(), added.stream())
-                        .distinct()
-                        .toList());
+        final boolean updates = options.containsKey(QueueOptions.UPDATE);
+        undeclared.merge(queue, List.of(options), (pending, added) -> {
+            final Stream<Map<String, String>> earlier =
+                    pending.stream().filter(each -> !(updates && each.equals(options)));
+            return Stream.concat(earlier, added.stream()).distinct().toList();
+        });
     }
 
     /** Returns the options that it has applied. It takes no lock, so that no caller waits beyond its own timeout. */

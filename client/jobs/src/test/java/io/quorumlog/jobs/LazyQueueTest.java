@@ -69,6 +69,16 @@ class LazyQueueTest extends ScriptedTest {
     }
 
     @Test
+    void theLatestUpdateRunsLastEvenIfItIsARepeat() {
+        final QueueOptions update = QueueOptions.defaults().update();
+        List.of(8, 9, 8)
+                .forEach(count -> jobs.declare("mail", update.attempts(count).lazy()));
+        jobs.declare("mail", update.attempts(9));
+        assertLinesMatch(
+                List.of(".* MAXDELIVER 9 .*", ".* MAXDELIVER 8 .*", ".* MAXDELIVER 9 .*"), link.requests("MULTI"));
+    }
+
+    @Test
     void declaringNowOutlastsAnOutageAndCreatesOnlyTheNamedLazyQueues() {
         jobs.declare("mail", LAZY);
         jobs.declare("audit", LAZY);

@@ -117,6 +117,12 @@ final class TestWorkerTest extends RetryingTest {
         assertFinds(
                 "excludes orderBy",
                 assertThrows(JobsException.class, () -> jobs.declare("files", defaults.orderBy("a"))));
+        jobs.declare("audit", defaults.orderBy("a"));
+        assertFinds(
+                "excludes orderBy",
+                assertThrows(
+                        JobsException.class,
+                        () -> jobs.declare("audit", defaults.maxInFlight(1).strictOrder(false))));
     }
 
     @Test
