@@ -207,6 +207,8 @@ public sealed interface OfflineTask
                     throw damage(survey, directory.pendingRepair());
                 }
                 if (from < survey.firstIndex() && survey.firstIndex() > 1) {
+                    // On a terminal, the note must not split an entry's line.
+                    output.flush();
                     System.err.println("quorumlog: entries below " + survey.firstIndex() + " are trimmed"
                             + (survey.keepsPlainEntries()
                                     ? ", except for the plain entries that compaction has carried"
