@@ -195,11 +195,16 @@ final class CleaningPolicy {
         areSamplesCurrent = samples.update(raft.commitIndex());
     }
 
+    /** Compaction leaves a log of only plain entries alone. Deleted streams count, because their messages are garbage. */
+    private boolean mayCompact() {
+        return capacity.hasStreams() || log.mayHaveMessagesOrCopies();
+    }
+
     /** Updates the estimate of live bytes, and starts the next step if one is due. */
     void plan(final long nowNs) {
         isBehind = false;
         isQueueStalled = nowNs < stalledUntilNs;
-        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessagesOrCopies() || isErasingAtOnce())) {
+        if (!streams.isReady() || !(mayCompact() || isErasingAtOnce())) {
             samplesRead.cancel();
             return;
         }
@@ -284,7 +289,7 @@ final class CleaningPolicy {
         // retain-free-bytes trims one file at a time, and will reach the garbage after the limit, so that garbage
         // counts too.
         return isLow && retention.limits().freeBytes() > 0
-                ? Math.max(end, Math.min(Math.min(limit, firstPlain()), bestEnd(Long.MAX_VALUE, false)))
+                ? Math.max(end, Math.min(Math.min(limit, carrying.firstPlain()), bestEnd(Long.MAX_VALUE, false)))
                 : end;
     }
 
@@ -353,13 +358,8 @@ final class CleaningPolicy {
         return capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
     }
 
-    /** See {@link CarryPolicy#firstPlain}. */
-    long firstPlain() {
-        return carrying.firstPlain();
-    }
-
-    /** See {@link CarryPolicy#barrier}. */
+    /** The first plain entry that compaction will not carry, or else the first index that is not committed. */
     long carryBarrier() {
-        return carrying.barrier();
+        return mayCompact() ? carrying.barrier() : carrying.firstPlain();
     }
 }

@@ -109,8 +109,7 @@ final class ReclaimAdvice {
     private void findCommand() {
         final long worthwhile = worthwhileEnd();
         final long end = worthwhile > 0 ? worthwhile : log.commitWatermark() + 1;
-        // Without streams, compaction does not run, and so carries nothing.
-        final boolean isBlocked = (capacity.hasStreams() ? cleaning.carryBarrier() : cleaning.firstPlain()) < end;
+        final boolean isBlocked = cleaning.carryBarrier() < end;
         final boolean isOff = log.compaction() == Compaction.OFF;
         if (isBlocked) {
             knownCommand = "TRIM " + (needsForcedCleaning() || isOff ? end : log.lastClientIndexAtMost(end - 1) + 1);
@@ -125,7 +124,9 @@ final class ReclaimAdvice {
 
     /** The index beyond the trim point up to which cleaning would be worthwhile; 0 if there is none. */
     private long worthwhileEnd() {
-        final long end = Math.max(cleaning.bestEnd(Long.MAX_VALUE, true), cleaning.endForFullFollower());
+        final long best = Math.max(cleaning.bestEnd(Long.MAX_VALUE, true), cleaning.endForFullFollower());
+        // A sample can be an uncommitted entry, which would look like a plain entry that can't be carried.
+        final long end = Math.min(best, log.commitWatermark() + 1);
         return end > log.nextFirstIndex() ? end : 0;
     }
 

@@ -166,4 +166,40 @@ final class ReclaimAdviceTest {
         final long keptBytes = 2000L * leader.ask("READ 0 COUNT 1000").split("\\$2000 ", -1).length;
         assertTrue(keptBytes > leader.log.bytes() * 8 / 10, keptBytes + " of " + leader.log.bytes() + " bytes");
     }
+
+    @Test
+    void uncommittedEntriesCauseNoAdviceToDeletePlainEntries() {
+        start(Level.NEWEST, "auto", Retained.ALL);
+        write(1, "APPEND plain");
+        cluster.delayFrames(30);
+
+        for (int i = 0; i < 300; i++) {
+            for (int k = 0; k < 5; k++) {
+                leader.client.send(k == 0 ? CAPPED : "XADD capped MAXLEN 5 * f v");
+            }
+            cluster.run(10);
+        }
+
+        for (final Member member : cluster.members) {
+            final String notices = member.environment.notices().toString();
+            assertFalse(notices.contains("deletes the plain entries"), notices);
+        }
+    }
+
+    @Test
+    void garbageOfDeletedStreamsNeedsNoDeletionOfPlainEntriesAfterARestart() {
+        start(Level.NEWEST, "off", Retained.ALL);
+        write(1, "APPEND plain");
+        write(120, BACKLOG);
+        write(1, "DEL backlog");
+        untilRefused(i -> "APPEND " + "p".repeat(2000));
+        for (final Member member : cluster.members) {
+            cluster.cutOff(member);
+            member.restart();
+        }
+        cluster.heal();
+        leader = cluster.awaitAllFollow();
+
+        follow(untilRefused(i -> "APPEND " + "p".repeat(2000)), "COMPACTION auto", false);
+    }
 }
