@@ -15,7 +15,9 @@ record TrackingPlanner(Declaration wanted, StoredQueues stored, Plan plan) {
         if (tracking == null) {
             final String group = Objects.requireNonNull(plan.group);
             plan.add(Option.TRACKED, "XCFGSET", queue, "JOBS", group, Names.schedule(queue), Names.outcomes(queue));
-            plan.report(Option.TRACKED, null, "1");
+            if (stored.exists(queue)) {
+                plan.report(Option.TRACKED, null, "1");
+            }
             return;
         }
         final String tracked = Names.of(tracking.group());

@@ -53,6 +53,7 @@ final class QueueDeclarationTest {
             - | DECLARE q MAXPENDING 3 UNORDERED 1 | <group>; <policy> <times> MAXPENDING 3 <dead> UNORDERED; <trim>
             - | declare q orderby off | <group>; <policy> <times> ORDERBY off <dead>; <trim>
             - | DECLARE q RATE 2 RATE-MS 1000 | <group>; <policy> <times> <dead>; XGROUP RATE q workers 2 1000; <trim>
+            - | DECLARE q TRACKED 1 | <group>; <policy> <times> <dead>; <trim>; <schedule>; XCFGSET q JOBS workers q:scheduled q:outcomes
             - | DECLARE q KEEPLAST 0 | <group>; <policy> <times> <dead>; <trim>; XCFGSET q:dead KEEPLAST 0
             - | DECLARE q MINDELIVER 9 | <group>; <policy> <times> MAXDELIVER 9 DEADLETTER q:dead; <trim>
             - | DECLARE q MINDELIVER 9 MAXDELIVER 5 | <group>; <policy> <times> <dead>; <trim>
