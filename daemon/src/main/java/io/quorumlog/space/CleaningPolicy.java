@@ -195,16 +195,16 @@ final class CleaningPolicy {
         areSamplesCurrent = samples.update(raft.commitIndex());
     }
 
-    /** Compaction leaves a log of only plain entries alone. Deleted streams count, because their messages are garbage. */
-    private boolean mayCompact() {
-        return capacity.hasStreams() || log.mayHaveMessagesOrCopies();
+    /** Compaction copies nothing in a log of only plain entries. Deleted streams count, because their messages are garbage. */
+    private boolean mayCarry() {
+        return capacity.hasStreams() || samples.hasMessages();
     }
 
     /** Updates the estimate of live bytes, and starts the next step if one is due. */
     void plan(final long nowNs) {
         isBehind = false;
         isQueueStalled = nowNs < stalledUntilNs;
-        if (!streams.isReady() || !(mayCompact() || isErasingAtOnce())) {
+        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessagesOrCopies() || isErasingAtOnce())) {
             samplesRead.cancel();
             return;
         }
@@ -232,9 +232,8 @@ final class CleaningPolicy {
         final boolean isLow = capacity.lowMember() != null;
         final boolean compacts = log.compaction() == Compaction.ON || (log.compaction() == Compaction.AUTO && isLow);
         final long held = Math.max(trimmed, backupHold.firstIndex());
-        final long limit = !compacts
-                ? trimmed
-                : Math.min(carrying.limit(isUrgent()), mustGiveWay(held, nowNs) ? Long.MAX_VALUE : held);
+        final long limit =
+                compacts ? Math.min(carryLimit(), mustGiveWay(held, nowNs) ? Long.MAX_VALUE : held) : trimmed;
         final long worthwhile = worthwhileEnd(limit, isLow);
         final boolean mayErase = nowNs >= nextErasureNs || (isLow && retention.commandedBefore() > erasedBefore);
         if (mayErase && trimmed > Math.max(erasedBefore, log.releasedBefore()) && retention.mustErase()) {
@@ -282,6 +281,10 @@ final class CleaningPolicy {
         stepEnd = end;
         isStepOpen = true;
         isErasing = end > Math.max(worthwhile, erasedAtOnceBefore);
+    }
+
+    private long carryLimit() {
+        return mayCarry() ? carrying.limit(isUrgent()) : carrying.firstPlain();
     }
 
     private long worthwhileEnd(final long limit, final boolean isLow) {
@@ -360,6 +363,6 @@ final class CleaningPolicy {
 
     /** The first plain entry that compaction will not carry, or else the first index that is not committed. */
     long carryBarrier() {
-        return mayCompact() ? carrying.barrier() : carrying.firstPlain();
+        return mayCarry() ? carrying.barrier() : carrying.firstPlain();
     }
 }

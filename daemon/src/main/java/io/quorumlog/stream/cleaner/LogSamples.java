@@ -296,6 +296,16 @@ public final class LogSamples {
         return upperBytes(sample -> RecordKind.holdsMessages(sample.kind) && !sample.isRun, log.baseIndex() + 1);
     }
 
+    /** Whether any sample is a message or a copy, live or not. */
+    public boolean hasMessages() {
+        for (int i = 0; i < samples.size(); i++) {
+            if (RecordKind.holdsMessages(samples.get(i).kind)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** An estimate of the carried plain entries that are not deleted. */
     public long carriedBytes() {
         long bytes = 0;

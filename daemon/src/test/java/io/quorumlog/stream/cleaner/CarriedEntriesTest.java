@@ -98,6 +98,11 @@ class CarriedEntriesTest {
         }
         member.idle(2 * CARRY_AFTER_SECONDS);
         assertEquals(0, member.count(RecordKind.COPY));
+
+        // The index of a closed file does not say whether the file has messages.
+        member.restart();
+        member.idle(2 * CARRY_AFTER_SECONDS);
+        assertEquals(0, member.count(RecordKind.COPY));
     }
 
     @Test
