@@ -39,7 +39,7 @@ final class RetentionNeedsConsent {
     }
 
     /** What the simulation knows about the disks. A report may arrive late, so the past counts too. */
-    record Disks(boolean wasAnyLow, boolean wasAnyFull) {}
+    record Disks(boolean wasAnyLow, boolean wasAnyFull, boolean isFullOfMessages) {}
 
     /** @param lastDeletedMs timestamp of the newest client entry that the trim deletes */
     void onTrim(
@@ -55,8 +55,10 @@ final class RetentionNeedsConsent {
         if (all.size() < voters.size() && !disks.wasAnyFull()) {
             throw new BrokenInvariant(RULE, "member " + member + " trims, and knows only " + told.keySet());
         }
+        // A full disk lowers the limit only if plain entries have filled it.
+        final boolean isFullOfEntries = disks.wasAnyFull() && !disks.isFullOfMessages();
         final boolean isTooLarge =
-                all.stream().allMatch(each -> each.bytes() > 0 && (log.bytes() > each.bytes() || disks.wasAnyFull()));
+                all.stream().allMatch(each -> each.bytes() > 0 && (log.bytes() > each.bytes() || isFullOfEntries));
         final boolean isExpired = all.stream().allMatch(each -> each.ms() > 0 && nowMs - lastDeletedMs > each.ms());
         final boolean isLow = disks.wasAnyLow() && all.stream().allMatch(each -> each.freeBytes() > 0);
         if (!isTooLarge && !isExpired && !isLow) {

@@ -369,6 +369,8 @@ final class SimNode implements ReplicaHost {
             wasAnyLow |= simulation.node(member).disk().room().wasShort();
             wasAnyFull |= simulation.node(member).disk().room().wasFull();
         }
+        final boolean isFullOfMessages =
+                disks.isFinite() && simulation.invariants().committed().isMostlyMessagesFrom(log.baseIndex() + 1);
         consent.onTrim(
                 simulation
                         .invariants()
@@ -379,7 +381,7 @@ final class SimNode implements ReplicaHost {
                 log,
                 lastDeleted.timestampMs(),
                 latestStampMs,
-                new RetentionNeedsConsent.Disks(wasAnyLow, wasAnyFull));
+                new RetentionNeedsConsent.Disks(wasAnyLow, wasAnyFull, isFullOfMessages));
     }
 
     /** The time by which it stamps entries. */

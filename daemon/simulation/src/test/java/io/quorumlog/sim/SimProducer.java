@@ -58,7 +58,7 @@ final class SimProducer {
      */
     void checkThatWritesResume() {
         fill();
-        if (random.percent(30)) {
+        if (random.percent(30) || simulation.plan().disks.retainBytes() > 0) {
             new PlainAppendsStop(simulation, random).check();
         }
         final String refusal = await(this::deleteBacklog);

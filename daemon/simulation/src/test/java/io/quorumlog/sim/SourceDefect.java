@@ -1079,7 +1079,7 @@ enum SourceDefect implements KnownMistake {
     RETAIN_BYTES_THAT_MAKES_ROOM_FOR_STREAMS(
             "60",
             "retain-bytes deletes plain entries within its limit, although streams have filled the disk",
-            Mix.of(FINITE_DISKS),
+            Mix.of(CARRYING, FINITE_DISKS),
             Set.of("RetentionNeedsConsent"),
             "space/SizeRetention.java",
             "|| !isPlainLog()",

@@ -47,6 +47,17 @@ public final class CommittedLog {
         return entries.get((int) index - 1).entry;
     }
 
+    /** Whether messages and their copies take most of the bytes from an index on. Runs of plain entries are no messages. */
+    public boolean isMostlyMessagesFrom(final long first) {
+        long surplus = 0;
+        for (long index = first; index <= lastIndex(); index++) {
+            final ObservedEntry entry = entry(index);
+            final boolean isMessage = RecordKind.holdsMessages(entry.kind()) && !ObservedRun.isRun(entry);
+            surplus += isMessage ? entry.payload().length : -entry.payload().length;
+        }
+        return surplus > 0;
+    }
+
     /** Term of the member that was first to commit the entry. */
     long committedInTerm(final long index) {
         return entries.get((int) index - 1).term;
