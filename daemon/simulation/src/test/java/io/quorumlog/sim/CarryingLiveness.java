@@ -18,6 +18,9 @@ final class CarryingLiveness {
 
     private static final int BLOCK_MS = 3_000;
 
+    /** A backup that was broken off keeps its files this long. */
+    private static final long BACKUP_PIN_NS = 10_000_000_000L;
+
     private final Simulation simulation;
     private final RunsHoldTheirEntries runs;
     private final List<SimNode> members;
@@ -75,6 +78,9 @@ final class CarryingLiveness {
 
     /** Repeats the commands of the CLI. Each step takes bounded time, but their number depends on the log. */
     private void erase() {
+        if (simulation.has(Feature.BACKUPS)) {
+            simulation.pass(BACKUP_PIN_NS);
+        }
         final long pieces = simulation.leader().log().bytes()
                 / simulation.writerPlan().limits().runBytes();
         final long mostRuns = runs.count() + MOST_COPIES * (pieces + lastIndex);

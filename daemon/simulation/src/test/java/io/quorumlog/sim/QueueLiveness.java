@@ -79,8 +79,10 @@ final class QueueLiveness {
         call("XCFGSET " + HELD + " TRIMACKED 0");
         for (int id = 1; id <= 1 + LONG_GAP; id++) {
             call("XADD " + HELD + " " + id + " 999 held" + id);
-            call("XREADGROUP GROUP w c " + (id == 1 ? "" : "NOACK ") + "STREAMS " + HELD + " >");
         }
+        call("XREADGROUP GROUP w c COUNT 1 STREAMS " + HELD + " >");
+        // All finish at once. A pass in between would leave a rest that is too short for a gap.
+        call("XREADGROUP GROUP w c NOACK STREAMS " + HELD + " >");
         simulation.await(
                 "an unfinished job keeps later ones", () -> rule.ids(HELD).equals(List.of("1-0")));
     }
