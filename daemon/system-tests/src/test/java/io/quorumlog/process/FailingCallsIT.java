@@ -163,7 +163,10 @@ final class FailingCallsIT {
     /** Its one line names the directory, a file and the error. */
     private void endedWithALine(final int id, final String reason) {
         final NodeProcess node = cluster.node(id);
-        final List<String> lines = node.endLines();
+        // Without room, the node first turns to its reserve, and may warn of that before the reserve fails too.
+        final List<String> lines = node.endLines().stream()
+                .filter(line -> !(reason.startsWith(NO_ROOM) && line.matches("\\S+Z WARN .*disk is full.*")))
+                .toList();
         assertEquals(1, lines.size(), node::output);
         final String place =
                 reason.startsWith(NO_ROOM) ? "data directory .*: " : ".*/?19700101-00000\\dR\\.(cq4|precreated): ";
