@@ -1,5 +1,5 @@
 # Build: a runnable jar. It is the same for every platform, so Maven never runs under emulation.
-FROM --platform=${BUILDPLATFORM:-linux} maven:3.9-eclipse-temurin-25 AS build
+FROM --platform=${BUILDPLATFORM:-linux} maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 # The poms alone first: what they need is downloaded once, and not again for each change of a source.
 COPY pom.xml ./

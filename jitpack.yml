@@ -1,5 +1,5 @@
 jdk:
-  - openjdk17
+  - openjdk25
 # JitPack's own Maven is too old for this build.
 install:
   - ./mvnw -B install -Dmaven.test.skip=true

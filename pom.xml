@@ -35,7 +35,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -101,7 +101,7 @@
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <spring-integration.version>7.2.1</spring-integration.version>
 
-    <!-- Plugins. From 3.7 on, exec and Surefire want Maven 3.9, and 3.8 is what Debian has. -->
+    <!-- Plugins -->
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
@@ -122,7 +122,6 @@
     <source-plugin.version>3.4.0</source-plugin.version>
     <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <!-- The last version that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
@@ -131,17 +130,15 @@
       Lint categories left out of -Xlint:all, with a leading comma:
       processing: says which annotations no annotation processor claims. Only bench runs a processor, that of
         JMH, and it claims nothing but JMH's own; elsewhere the category is silent.
-      A profile below adds what only newer compilers know.
+      this-escape: flags constructors that pass a method of their object to a collaborator, which calls it only later.
     -->
-    <javac.lint.exclusions>,-processing</javac.lint.exclusions>
-    <javac.lint.exclusions.jdk></javac.lint.exclusions.jdk>
+    <javac.lint.exclusions>,-processing,-this-escape</javac.lint.exclusions>
 
     <!-- What Agrona and Chronicle Queue need opened. The runnable jars state the same in their manifests. -->
     <manifest.add-opens>java.base/java.lang.reflect java.base/jdk.internal.misc</manifest.add-opens>
     <manifest.add-exports>java.base/sun.nio.ch java.base/jdk.internal.ref</manifest.add-exports>
     <jvm.module.flags>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</jvm.module.flags>
-    <!-- Set by a profile below for the JDKs that know these flags. -->
-    <jvm.jdk.flags></jvm.jdk.flags>
+    <jvm.jdk.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.jdk.flags>
     <jvm.chronicle.flags>-Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dchronicle.disk.monitor.disable=true -Dbackground.releaser=false</jvm.chronicle.flags>
     <!-- lint.exemptions comes from .mvn/lint-exemptions.properties. -->
     <error-prone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*|.*/io/(${lint.exemptions})[.]java -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.flags>
@@ -494,10 +491,10 @@
               <configuration>
                 <rules>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                 </rules>
               </configuration>
@@ -514,7 +511,7 @@
             <proc>none</proc>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all${javac.lint.exclusions}${javac.lint.exclusions.jdk}</arg>
+              <arg>-Xlint:all${javac.lint.exclusions}</arg>
               <!-- Joined at first use by invokedynamic, a string would cost a new leader 10 ms in the middle of its election. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -953,27 +950,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Lint categories that the compiler of JDK 17 does not know, and rejects even when excluded. -->
-      <id>lint-jdk-21</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <!-- this-escape: unknown to JDK 17, so code that builds there without a warning would fail here. -->
-        <javac.lint.exclusions.jdk>,-this-escape</javac.lint.exclusions.jdk>
-      </properties>
-    </profile>
-    <profile>
-      <!-- The second flag is new in JDK 23; the first is needed without a warning from JDK 24 on. -->
-      <id>jvm-flags-jdk-23</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <jvm.jdk.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.jdk.flags>
-      </properties>
     </profile>
     <profile>
       <!-- For scripts/mutate, which sets mutation.classes and mutation.tests. -->

@@ -5,17 +5,6 @@ export CI=true
 unset LANG LANGUAGE "${!LC_@}"
 export PATH=$PATH:$PWD/target/libraries/unpacked/usr/bin:$PWD/target/libraries/unpacked/usr/sbin:$PWD/target/libraries/compose/bin
 
-# Prints the home of an installed JDK of a major version, or nothing.
-jdk() {
-    local home
-    for home in "${JAVA_HOME-}" /usr/lib/jvm/* "$HOME"/.sdkman/candidates/java/*; do
-        if [[ -x $home/bin/javac && -r $home/release ]] && grep -q "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
-            echo "$home"
-            return
-        fi
-    done
-}
-
 # Reads the names of skipped checks, and fails on any that is not in .ci/allowed-skips.
 refuse_skips() {
     local skipped

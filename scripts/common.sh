@@ -59,9 +59,9 @@ esac
 find_java() {
     if [ -n "${JAVA_HOME-}" ]; then
         java=$JAVA_HOME/bin/java
-        [ -x "$java" ] || die 1 "JAVA_HOME=$JAVA_HOME does not contain bin/java; point it at a JDK 17 or newer, or unset it"
+        [ -x "$java" ] || die 1 "JAVA_HOME=$JAVA_HOME does not contain bin/java; point it at a JDK 25 or newer, or unset it"
     else
-        java=$(command -v java) || die 1 "java was not found on the PATH; install a JDK 17 or newer, or set JAVA_HOME"
+        java=$(command -v java) || die 1 "java was not found on the PATH; install a JDK 25 or newer, or set JAVA_HOME"
     fi
     # A JDK says in a file what it is; to start it just to ask takes a tenth of a second.
     home=$(readlink -f "$java")
@@ -83,7 +83,7 @@ find_java() {
         java_version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9.]*\).*/\1/p')
     fi
     java_major=${java_version%%.*}
-    [ "${java_major:-0}" -ge 17 ] || die 1 "$java is too old or is not Java; install a JDK 17 or newer, or set JAVA_HOME"
+    [ "${java_major:-0}" -ge 25 ] || die 1 "$java is too old or is not Java; install a JDK 25 or newer, or set JAVA_HOME"
 }
 
 # Sets $memory_limit to the bytes that this process may use, and $is_memory_limited if a cgroup allows less than the machine has.
@@ -151,7 +151,7 @@ build_if_missing() {
     done
     [ -n "$missing" ] || return 0
     [ -w "$root" ] || die 1 "nothing is built yet, and there is no write access to $root"
-    command -v mvn >/dev/null || die 1 "nothing is built yet, and mvn was not found on the PATH; install Maven 3.8 or newer"
+    command -v mvn >/dev/null || die 1 "nothing is built yet, and mvn was not found on the PATH; install Maven 3.10 or newer"
     build "$@"
 }
 

@@ -23,8 +23,10 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - name: Put the wrapper's Maven on the path
+        run: ./mvnw --version --batch-mode | sed -n 's,^Maven home. \(.*\),\1/bin,p' >>"$GITHUB_PATH"
       - run: mvn -B verify -Plint
       - run: mvn -B verify
 
@@ -33,9 +35,7 @@ jobs:
     timeout-minutes: 10
     strategy:
       matrix:
-        include:
-          - {python: '3.10', node: 22}
-          - {python: '3.15', node: 24}
+        python: ['3.10', '3.15']
     steps:
       - uses: actions/checkout@v7
         with:
@@ -45,7 +45,7 @@ jobs:
           python-version: ${{ matrix.python }}
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - working-directory: client/python
         run: |
           python -m pip install . redis==7.4.0
@@ -64,10 +64,10 @@ jobs:
       image: debian:12
       options: --init --privileged --volume /dev:/dev --volume /tmp:/tmp
     steps:
-      - name: Install Git, Maven and JDK 17
+      - name: Install Git
         run: |
           apt-get update -qq
-          apt-get install -y -qq bzip2 ca-certificates curl git maven openjdk-17-jdk-headless unzip
+          apt-get install -y -qq bzip2 ca-certificates curl git unzip
           git config --system --add safe.directory '*'
       - uses: actions/checkout@v7
         with:
@@ -77,9 +77,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - name: Put the wrapper's Maven on the path
+        run: ./mvnw --version --batch-mode | sed -n 's,^Maven home. \(.*\),\1/bin,p' >>"$GITHUB_PATH"
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -108,7 +110,9 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - name: Put the wrapper's Maven on the path
+        run: ./mvnw --version --batch-mode | sed -n 's,^Maven home. \(.*\),\1/bin,p' >>"$GITHUB_PATH"
       - name: Build the release, and compare its version with the tag
         run: |
           scripts/release target/release

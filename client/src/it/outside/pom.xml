@@ -12,7 +12,7 @@
   <properties>
     <!-- .ci/run tries JUnit 5, too. -->
     <junit.version>6.1.3</junit.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -9,6 +9,9 @@
   <groupId>example</groupId>
   <artifactId>mailer</artifactId>
   <version>1</version>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.quorumlog</groupId>
