@@ -67,7 +67,7 @@
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
     <!-- Libraries -->
-    <agrona.version>2.6.1</agrona.version>
+    <agrona.version>2.7.2</agrona.version>
     <tls-channel.version>0.10.1</tls-channel.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -76,19 +76,19 @@
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-framework.version>7.1.0</spring-framework.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-framework.version>7.1.1</spring-framework.version>
 
     <!-- Test libraries -->
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <hibernate.version>7.4.15.Final</hibernate.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <!-- The same as that of the Kubernetes model, which decides the version of the Jackson annotations. -->
     <jackson-databind.version>3.2.3</jackson-databind.version>
@@ -97,7 +97,7 @@
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- The same as that of playwright-core in client/cli/src/web/package.json. -->
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <spring-integration.version>7.2.1</spring-integration.version>
 
@@ -107,24 +107,24 @@
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <deploy-plugin.version>3.2.0</deploy-plugin.version>
-    <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
-    <exec-plugin.version>3.6.4</exec-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
     <install-plugin.version>3.2.0</install-plugin.version>
-    <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
+    <japicmp-plugin.version>1.1.0</japicmp-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
-    <properties-plugin.version>1.3.1</properties-plugin.version>
+    <properties-plugin.version>1.5.0</properties-plugin.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
-    <source-plugin.version>3.4.0</source-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
     <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <surefire-plugin.version>3.6.1</surefire-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
 
     <!--
       Lint categories left out of -Xlint:all, with a leading comma:

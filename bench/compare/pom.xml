@@ -17,8 +17,8 @@
 
   <properties>
     <kafka.version>4.4.0</kafka.version>
-    <amqp-client.version>5.38.0</amqp-client.version>
-    <jnats.version>2.26.4</jnats.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
+    <jnats.version>2.27.0</jnats.version>
   </properties>
 
   <dependencies>
