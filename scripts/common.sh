@@ -55,7 +55,7 @@ case $root in
     *:*) die 1 "$root: Java treats a colon as a path separator; move this directory to a path without one" ;;
 esac
 
-# Sets $java, $java_vendor (if it says), $java_version and $java_major: JAVA_HOME's, else the one on the path.
+# Sets $java and $java_major: JAVA_HOME's, else the one on the path.
 find_java() {
     if [ -n "${JAVA_HOME-}" ]; then
         java=$JAVA_HOME/bin/java
@@ -66,7 +66,6 @@ find_java() {
     # A JDK says in a file what it is; to start it just to ask takes a tenth of a second.
     home=$(readlink -f "$java")
     home=${home%/bin/java}
-    java_vendor=
     java_version=
     if [ -r "$home/release" ]; then
         while IFS='="' read -r key value rest; do
@@ -74,8 +73,6 @@ find_java() {
                 java_version=${value:-$rest}
                 java_version=${java_version#\"}
                 java_version=${java_version%%[!0-9.]*}
-            elif [ "$key" = IMPLEMENTOR ]; then
-                java_vendor=${value:-$rest}
             fi
         done <"$home/release"
     fi
@@ -86,11 +83,9 @@ find_java() {
     [ "${java_major:-0}" -ge 25 ] || die 1 "$java is too old or is not Java; install a JDK 25 or newer, or set JAVA_HOME"
 }
 
-# Sets $memory_limit to the bytes that this process may use, and $is_memory_limited if a cgroup allows less than the machine has.
-# Without /proc, it assumes 1 GiB.
+# Sets $memory_limit to the bytes that this process may use. Without /proc, it assumes 1 GiB.
 find_memory_limit() {
     memory_limit=1073741824
-    is_memory_limited=
     [ -r /proc/self/cgroup ] && read -r _ memory_kib _ </proc/meminfo || return 0
     memory_limit=$((memory_kib * 1024))
     cgroup=
@@ -99,8 +94,7 @@ find_memory_limit() {
     done </proc/self/cgroup
     while :; do
         { read -r limit <"/sys/fs/cgroup$cgroup/memory.max"; } 2>/dev/null || limit=max
-        # shellcheck disable=SC2034 # Used by scripts/node.
-        if [ "$limit" != max ] && [ "$limit" -lt "$memory_limit" ]; then memory_limit=$limit is_memory_limited=yes; fi
+        if [ "$limit" != max ] && [ "$limit" -lt "$memory_limit" ]; then memory_limit=$limit; fi
         [ -n "$cgroup" ] || break
         cgroup=${cgroup%/*}
     done
@@ -108,8 +102,7 @@ find_memory_limit() {
 
 # Prints the flags that every JVM of ours gets. They hold no blanks. No files in the temporary directory, no core dumps.
 java_flags() {
-    printf '%s' '-XX:+UseSerialGC -XX:-UsePerfData -XX:-CreateCoredumpOnCrash -Xshare:auto'
-    if [ "$java_major" -ge 23 ]; then printf '%s' ' --sun-misc-unsafe-memory-access=allow'; fi
+    printf '%s' '-XX:+UseSerialGC -XX:-UsePerfData -XX:-CreateCoredumpOnCrash -Xshare:auto --sun-misc-unsafe-memory-access=allow'
 }
 
 # OPTION... -jar FILE ARGUMENT..., or with -cp: becomes Java, which also gets the options in the environment.

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
-/** The memory that this process may use. Older builds of Java 17 and 21 miss a cgroup's limit from Linux 6.12 on (JDK-8349988). */
+/** The memory that this process may use. Java's API misses the limit of a parent cgroup, such as a systemd slice. */
 public final class MemoryLimit {
     /** Starts the line of cgroup v2. */
     private static final String UNIFIED = "0::/";

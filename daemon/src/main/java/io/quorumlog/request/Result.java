@@ -17,9 +17,6 @@ public final class Result {
     /** A {@link Pending}, {@link Reply}, {@link ReplyPlan}, {@link CommandError} or {@link Blocking}; null if there is none. */
     private @Nullable Object value;
 
-    /** The same value, if it is a {@link Pending}. Java 17 is slow at testing one class for several interfaces in turn. */
-    private @Nullable Pending pending;
-
     private long first;
     private long second;
     private int changes;
@@ -46,7 +43,6 @@ public final class Result {
     public Result clear() {
         outcome = Outcome.TAKEN;
         value = null;
-        pending = null;
         first = 0;
         second = 0;
         changes = 0;
@@ -75,7 +71,6 @@ public final class Result {
         first = firstDetail;
         second = secondDetail;
         value = reply;
-        pending = reply;
         return this;
     }
 
@@ -101,7 +96,6 @@ public final class Result {
 
     private Result with(final Object newValue) {
         value = newValue;
-        pending = newValue instanceof Pending reply ? reply : null;
         return this;
     }
 
@@ -169,11 +163,6 @@ public final class Result {
 
     public @Nullable Object value() {
         return value;
-    }
-
-    /** Null unless the value is a {@link Pending}. */
-    public @Nullable Pending pending() {
-        return pending;
     }
 
     public long first() {

@@ -58,9 +58,7 @@ final class NodeFiles {
     ProcessBuilder node(final int id, final String members, final Map<String, String> settings) {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        if (Runtime.version().feature() >= 23) {
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx80m", "-Dfile.encoding=UTF-8"));
         command.addAll(List.of("-jar", directory.resolve(PROGRAM).toString()));
         command.addAll(List.of("--node-id", Integer.toString(id), "--cluster", members));

@@ -31,7 +31,6 @@ public final class ReplyStage {
             final Command command, final Route route, final Result result, final CommandContext context) {
         final Object value = result.value();
 
-        // The type test comes last, because Java 17 searches all of a class's interfaces when it fails.
         final boolean isSent = context.remote() != null
                 && result.outcome() == Outcome.TAKEN
                 && value != null
@@ -47,8 +46,7 @@ public final class ReplyStage {
         if (isSent) {
             return Outcome.TAKEN;
         }
-        final Result.Pending reply = result.pending();
-        if (route == Route.LEADER && result.await() != Await.NOTHING && reply != null) {
+        if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Result.Pending reply) {
             context.pending()
                     .add(reply, await(result, context), result.earlierIndex(), result.first(), result.second());
             if (result.await() == Await.EARLIER_ENTRY) {

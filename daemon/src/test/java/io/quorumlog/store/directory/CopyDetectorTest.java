@@ -96,10 +96,10 @@ class CopyDetectorTest {
         assertEquals(
                 Origin.CREATION_TIME_UNKNOWN,
                 new CopyDetector(original, System::nanoTime).origin(),
-                "by a newer Java, too");
+                "also once creation times are available");
 
         final Path known = make("known");
-        assertEquals(Origin.CREATION_TIME_UNKNOWN, note(known, none).origin(), "by an older Java");
+        assertEquals(Origin.CREATION_TIME_UNKNOWN, note(known, none).origin(), "once they are no longer available");
     }
 
     @Test

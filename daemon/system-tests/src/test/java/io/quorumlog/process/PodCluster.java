@@ -40,9 +40,6 @@ final class PodCluster extends NetworkCluster {
     private static final String PATH =
             "/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    private static final String ONLY_NEW_JAVA = "--sun-misc-unsafe-memory-access=allow";
-    private static final int NEW_JAVA = 23;
-
     private final Manifest manifest = Manifest.read();
     private final PodSpec spec =
             manifest.only(StatefulSet.class).getSpec().getTemplate().getSpec();
@@ -162,9 +159,6 @@ final class PodCluster extends NetworkCluster {
                 user.getRunAsUser() + ":" + user.getRunAsGroup(),
                 user.getFsGroup().toString()));
         command.addAll(pods.get(id - 1).command());
-        if (Runtime.version().feature() < NEW_JAVA) {
-            command.remove(ONLY_NEW_JAVA);
-        }
         environment.clear();
         environment.put("PATH", PATH);
         environment.putAll(pods.get(id - 1).environment());

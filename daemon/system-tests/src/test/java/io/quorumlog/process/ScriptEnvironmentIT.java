@@ -103,7 +103,7 @@ final class ScriptEnvironmentIT extends ScriptFixture {
     @Test
     @Tag("slow")
     void whatOthersSayAboutJavaWinsAndTheRestStaysAsItIs() throws IOException {
-        environment.put("JAVA_HOME", fakeJava("17").toString());
+        environment.put("JAVA_HOME", fakeJava("25").toString());
         environment.put("JAVA_OPTS", "-Dtitle=\"a b\"'  c' -Dlone=it's -Dall=*");
         environment.put("JDK_JAVA_OPTIONS", "-Xmx1g -XX:ThreadStackSize=1024");
         environment.put("JAVA_TOOL_OPTIONS", "-XX:TypeProfileLevel=111 -XX:-UsePerfData");
@@ -219,7 +219,7 @@ final class ScriptEnvironmentIT extends ScriptFixture {
     @ValueSource(strings = {"", "-zero"})
     @Tag("slow")
     void aJvmThatLacksACompilerFlagStartsWithoutThem(final String option) throws IOException {
-        final Path home = fakeJava("17");
+        final Path home = fakeJava("25");
         if (!option.isEmpty()) {
             Files.createFile(Files.createDirectories(home.resolve("lib/server")).resolve("classes.jsa"));
         }
@@ -239,9 +239,7 @@ final class ScriptEnvironmentIT extends ScriptFixture {
     /** Makes a Java that prints its arguments, one a line. */
     private Path fakeJava(final String version) throws IOException {
         final Path bin = Files.createDirectories(directory.resolve("fake java/bin"));
-        Files.writeString(
-                bin.resolveSibling("release"),
-                "IMPLEMENTOR=\"Eclipse Adoptium\"\nJAVA_VERSION=\"" + version + ".0.99\"\n");
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"" + version + ".0.99\"\n");
         Files.writeString(bin.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
         assertTrue(bin.resolve("java").toFile().setExecutable(true));
         return bin.getParent();
