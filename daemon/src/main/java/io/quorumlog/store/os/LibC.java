@@ -16,8 +16,11 @@ import java.nio.file.Path;
 
 /**
  * File and memory system calls that Java does not offer, under their usual names (Linux man pages, sections 2 and 3).
- * They are called through jffi. Chronicle's own binding, which {@code ChronicleFlags} disables, generates classes
- * first, which takes an eighth of the startup CPU time. Only {@link #open} produces garbage. Thread-safe.
+ * Only {@link #open} produces garbage. Thread-safe.
+ *
+ * <p>They are called through jffi. In Java 25, {@code java.lang.foreign} allocates in each call that captures errno,
+ * until the optimizing compiler has compiled that call. Chronicle's own binding, which {@code ChronicleFlags} disables,
+ * generates classes first, which takes an eighth of the startup CPU time.
  */
 public final class LibC {
 
