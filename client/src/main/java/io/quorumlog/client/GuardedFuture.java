@@ -64,7 +64,7 @@ class GuardedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 
     /** Completes the target as {@link #copy} would. */
     final CompletableFuture<T> relayTo(final CompletableFuture<T> target) {
-        final var unused = whenComplete((value, failure) -> {
+        final var _ = whenComplete((value, failure) -> {
             if (failure == null) {
                 target.complete(value);
             } else {

@@ -54,7 +54,7 @@ public final class WriterChecks {
      */
     public static long find(final int which, final long seq, final CommandContext context) {
         final RunSearch search =
-                context.state(RunSearch[].class, unused -> new RunSearch[] {new RunSearch(), new RunSearch()})[which];
+                context.state(RunSearch[].class, _ -> new RunSearch[] {new RunSearch(), new RunSearch()})[which];
         return context.writers()
                 .find(search, context.diskWait(), seq, context.consensus().nowNs());
     }

@@ -46,7 +46,7 @@ public final class WriterOrder {
             isOverflowed = true;
             return;
         }
-        refused.merge(writer, new Refused(seq, seq, seq, seq), (known, unused) -> known.and(seq));
+        refused.merge(writer, new Refused(seq, seq, seq, seq), (known, _) -> known.and(seq));
     }
 
     /** Whether too many writers were refused to remember them. The connection must be closed. */

@@ -37,7 +37,7 @@ public final class Watches implements ReplicatedTable.Observer {
     public final class Watch {
         private final UnsafeBuffer rowKey =
                 new UnsafeBuffer(Arrays.copyOf(stream.buffer.byteArray(), stream.keyLength));
-        private final Key key = keys.computeIfAbsent(hash(), unused -> new Key());
+        private final Key key = keys.computeIfAbsent(hash(), _ -> new Key());
         private final long number = stream.number;
         private final long entriesAdded = stream.entriesAdded;
         private final long length = stream.length;

@@ -39,7 +39,7 @@ final class TrackedQueue implements AutoCloseable {
                 "XGROUP CREATE q workers 0 MKSTREAM",
                 "XGROUP POLICY q workers REDELIVER 60000 MAXDELIVER 5 DEADLETTER q:dead",
                 "XCFGSET q:scheduled SCHEDULE job-at q REPLACEBY job-key"));
-        add(jobs, unused -> "XADD q * p " + StreamLoad.PAYLOAD);
+        add(jobs, _ -> "XADD q * p " + StreamLoad.PAYLOAD);
     }
 
     private void add(int jobs, IntFunction<String> request) throws IOException {

@@ -27,7 +27,7 @@ final class DeadJobWorker {
                 options,
                 dispatcher,
                 (held, receiver) -> new DeadJobRun(held, receiver, client, DeadLetter.of(held.fields), groups),
-                /* onFailure= */ unused -> {});
+                /* onFailure= */ _ -> {});
     }
 
     void start() {

@@ -49,7 +49,7 @@ final class JobPoller {
     }
 
     private WaitOrder orderOf(final JobWait wait) {
-        return waitsByQueue.computeIfAbsent(wait.queue.name(), unused -> new WaitOrder());
+        return waitsByQueue.computeIfAbsent(wait.queue.name(), _ -> new WaitOrder());
     }
 
     private void insert(final JobWait wait) {

@@ -139,7 +139,7 @@ final class JobWait {
     /** Another thread completes the future, so that its callbacks can't hold up the polls. */
     @SuppressWarnings("FutureReturnValueIgnored") // Ending a wait can't fail.
     CompletableFuture<JobStatus> toFuture() {
-        final CompletableFuture<JobStatus> future = ended.thenApplyAsync(unused -> outcome(), CALLBACKS);
+        final CompletableFuture<JobStatus> future = ended.thenApplyAsync(_ -> outcome(), CALLBACKS);
         future.whenComplete((status, error) -> end());
         return future;
     }

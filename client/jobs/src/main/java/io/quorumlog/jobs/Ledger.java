@@ -138,7 +138,7 @@ final class Ledger {
     synchronized Set<String> blockedQueues() {
         final Map<String, LongSummaryStatistics> totals = new HashMap<>();
         deferredBytes.forEach(
-                (job, bytes) -> totals.computeIfAbsent(job.id.queue(), unused -> new LongSummaryStatistics())
+                (job, bytes) -> totals.computeIfAbsent(job.id.queue(), _ -> new LongSummaryStatistics())
                         .accept(bytes));
         totals.values().removeIf(total -> total.getCount() < MAX_DEFERRED_JOBS && total.getSum() < MAX_DEFERRED_BYTES);
         return totals.keySet();

@@ -173,7 +173,7 @@ class Link {
     }
 
     private Patience patienceOf(final String command) {
-        return patienceByCommand.computeIfAbsent(command, unused -> new Patience());
+        return patienceByCommand.computeIfAbsent(command, _ -> new Patience());
     }
 
     /** The monotonic clock for {@link #isRepeatSafe} and for a worker's time limits. */

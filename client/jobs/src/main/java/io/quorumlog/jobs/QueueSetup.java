@@ -246,7 +246,7 @@ final class QueueSetup implements Policies.Source {
         final Iterator<Reply> allReplies = link.callAll(reads).iterator();
         lazy.forEach((queue, declarations) -> {
             final List<Reply> replies =
-                    declarations.stream().map(unused -> allReplies.next()).toList();
+                    declarations.stream().map(_ -> allReplies.next()).toList();
             if (replies.stream().anyMatch(Reply.Failure.class::isInstance)) {
                 // Each declaration must see the changes of the earlier ones, so all of them are repeated.
                 declareIfLazy(queue);

@@ -153,7 +153,7 @@ final class Receiver {
                         fetcher.recover();
                         return true;
                     },
-                    unused -> !hasEnded());
+                    _ -> !hasEnded());
         } catch (JobsException e) {
             Log.warn(this + " could not delete its consumer: " + e.getMessage());
         }

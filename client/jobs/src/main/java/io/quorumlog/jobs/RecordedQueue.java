@@ -91,7 +91,7 @@ final class RecordedQueue {
     }
 
     private List<Change> changesOf(final String key) {
-        return changesByKey.computeIfAbsent(key, unused -> new ArrayList<>());
+        return changesByKey.computeIfAbsent(key, _ -> new ArrayList<>());
     }
 
     void add(final @Nullable RecordedJob job) {

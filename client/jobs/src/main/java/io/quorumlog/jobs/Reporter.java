@@ -113,7 +113,7 @@ final class Reporter {
             }
             final Batch batch =
                     new Batch(pending.job().id.queue(), pending.consumer(), pending.report(), pending.confirmation());
-            batches.computeIfAbsent(batch, unused -> new ArrayList<>()).add(pending);
+            batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(pending);
         }
         return batches;
     }
@@ -159,7 +159,7 @@ final class Reporter {
             }
         }
         // No report depends on its progress.
-        checkpoints.forEach(unused -> replies.next());
+        checkpoints.forEach(_ -> replies.next());
         return replies;
     }
 

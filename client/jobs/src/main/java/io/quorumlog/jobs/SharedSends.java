@@ -126,7 +126,7 @@ final class SharedSends {
             return true;
         }
         waitersByStream
-                .computeIfAbsent(waiter.stream, unused -> new LinkedHashSet<>())
+                .computeIfAbsent(waiter.stream, _ -> new LinkedHashSet<>())
                 .add(waiter);
         return false;
     }

@@ -27,7 +27,7 @@ final class WaitOrder {
     }
 
     private NavigableSet<JobWait> groupOf(final JobWait wait) {
-        return groups.computeIfAbsent(Long.numberOfLeadingZeros(wait.pauseNs), unused -> new TreeSet<>(BY_DUE_TIME));
+        return groups.computeIfAbsent(Long.numberOfLeadingZeros(wait.pauseNs), _ -> new TreeSet<>(BY_DUE_TIME));
     }
 
     void add(final JobWait wait) {

@@ -123,7 +123,7 @@ public final class StateMachineCheck {
                 final Outcome actual = new Outcome(apply(machine, index), query.apply(machine));
                 compare(index, expected.get(index), actual, "on a later one", NOT_DETERMINISTIC);
                 // A replica calls the factory while its own instance is in use, to try a snapshot.
-                final M unused = factory.get();
+                final M _ = factory.get();
             }
         }
 

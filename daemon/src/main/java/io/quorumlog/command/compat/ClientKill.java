@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** CLIENT KILL, with an address or with filters. */
 final class ClientKill {
     private final ArgumentCursor arguments;
-    private Predicate<CommandContext> matches = unused -> true;
+    private Predicate<CommandContext> matches = _ -> true;
     private boolean skipsCaller;
 
     private ClientKill(final ArgumentCursor arguments) {

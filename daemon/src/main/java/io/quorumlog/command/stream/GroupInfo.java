@@ -228,7 +228,7 @@ final class GroupInfo {
         final PendingCursor pending = groups.pending();
         boolean has = pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         while (has) {
-            final List<Delivery> list = deliveries.computeIfAbsent(pending.consumer(), unused -> new ArrayList<>());
+            final List<Delivery> list = deliveries.computeIfAbsent(pending.consumer(), _ -> new ArrayList<>());
             if (list.size() < most && out.mayContinue()) {
                 list.add(new Delivery(pending.id().copy(), pending.deliveredMs(), pending.deliveries()));
             }

@@ -36,7 +36,7 @@ public final class DueIndexes {
         final int kind = 2 * order.ordinal() + (onlyAlone ? 1 : 0);
 
         final @Nullable DueIndex[] indexes =
-                byGroup.computeIfAbsent(groups.row().number, unused -> new DueIndex[2 * DueOrder.values().length]);
+                byGroup.computeIfAbsent(groups.row().number, _ -> new DueIndex[2 * DueOrder.values().length]);
         // Each index costs time in every change, so a group has only those that it uses.
         DueIndex index = indexes[kind];
         if (index == null) {
@@ -48,7 +48,7 @@ public final class DueIndexes {
 
     InFlight inFlight() {
         final InFlight inFlight = isCached()
-                ? inFlightByGroup.computeIfAbsent(groups.row().number, unused -> new InFlight(groups, staged))
+                ? inFlightByGroup.computeIfAbsent(groups.row().number, _ -> new InFlight(groups, staged))
                 : new InFlight(groups, staged);
         return inFlight.update();
     }

@@ -50,7 +50,7 @@ public final class LagRanking {
     }
 
     public LagRanking() {
-        Arrays.setAll(places, unused -> new Place());
+        Arrays.setAll(places, _ -> new Place());
     }
 
     public void clear() {

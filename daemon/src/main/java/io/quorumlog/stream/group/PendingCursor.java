@@ -35,7 +35,7 @@ public final class PendingCursor {
     /** The time of a released message that waits in one of the {@link KeyQueues}. Without ORDERBY, it is due at once. */
     static final long WAITING = -1;
 
-    public static final LongPredicate ANY_TIME = unused -> true;
+    public static final LongPredicate ANY_TIME = _ -> true;
 
     public final GroupKey key;
 

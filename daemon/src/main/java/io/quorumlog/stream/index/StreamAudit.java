@@ -213,7 +213,7 @@ public final class StreamAudit {
                 check(index >= firstIndex, "a stream needs entry ", index, ", whose file was deleted");
                 wanted.set(bit(index));
                 if (packs.get(bit(index))) {
-                    packed.computeIfAbsent(index, unused -> new IntArrayList())
+                    packed.computeIfAbsent(index, _ -> new IntArrayList())
                             .addInt((int) hash(0, list.ms(slot), list.sequence(slot), list.count(slot)));
                 } else {
                     checksum += hash(index, list.ms(slot), list.sequence(slot), list.count(slot));

@@ -21,7 +21,7 @@ final class DeadLetterReasons {
     private final PendingPages pages;
 
     DeadLetterReasons(final QueueReader queue) {
-        pages = new PendingPages(queue, EnumSet.allOf(JobState.class), unused -> {});
+        pages = new PendingPages(queue, EnumSet.allOf(JobState.class), _ -> {});
     }
 
     /** The IDs must be ascending, and keep their order. */

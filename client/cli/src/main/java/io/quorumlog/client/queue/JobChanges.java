@@ -127,7 +127,7 @@ final class JobChanges {
             final JobState state = job == null ? byPosition : JobState.of(job);
             final Condition condition = job == null ? UNREAD : Condition.of(job);
             if (state == batch.state() && condition.deliveries() == seen.deliveries()) {
-                found.computeIfAbsent(condition, unused -> new ArrayList<>()).add(seen.id());
+                found.computeIfAbsent(condition, _ -> new ArrayList<>()).add(seen.id());
             }
         }
         return found;

@@ -43,7 +43,7 @@ public final class JobSelection {
     private JobSelection(final QuorumLogClient client) {
         action = JobAction.REQUEUE;
         change = (batch, result) -> JobChanges.requeue(client, batch, result);
-        finish = unused -> {};
+        finish = _ -> {};
         isBulk = true;
     }
 
@@ -78,7 +78,7 @@ public final class JobSelection {
         if (isFull() || !action.states().contains(state)) {
             return;
         }
-        final List<Batch> ofState = batches.computeIfAbsent(state, unused -> new ArrayList<>());
+        final List<Batch> ofState = batches.computeIfAbsent(state, _ -> new ArrayList<>());
         Batch last = ofState.isEmpty() ? null : ofState.get(ofState.size() - 1);
         if (last == null || last.jobs().size() == BATCH_JOBS || !Arrays.equals(last.stream(), stream)) {
             last = new Batch(state, stream, new ArrayList<>());

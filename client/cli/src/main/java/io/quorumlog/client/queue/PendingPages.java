@@ -27,7 +27,7 @@ final class PendingPages {
 
     PendingPages(final QueueReader queue, final Set<JobState> wanted, final Consumer<String> onGap) {
         this.queue = queue;
-        this.onGap = wanted.contains(JobState.RETRYING) ? onGap : unused -> {};
+        this.onGap = wanted.contains(JobState.RETRYING) ? onGap : _ -> {};
         states =
                 wanted.stream().flatMap(state -> state.pendingStates().stream()).toList();
     }

@@ -172,6 +172,6 @@ public final class QueueReader {
         }
         return formerNames.computeIfAbsent(
                 ByteBuffer.wrap(name),
-                unused -> DeadLetterCounts.isFormerName(client, deadLetters, name, stream, group));
+                _ -> DeadLetterCounts.isFormerName(client, deadLetters, name, stream, group));
     }
 }

@@ -71,7 +71,7 @@ final class TrackedMatches {
             return true;
         }
         final JobName name = Objects.requireNonNull(JobName.of(ended.fields));
-        final TrackedLookup lookup = new TrackedLookup(queue, unused -> {});
+        final TrackedLookup lookup = new TrackedLookup(queue, _ -> {});
         return lookup.find(name.id()).filter(filter::matches).isPresent();
     }
 

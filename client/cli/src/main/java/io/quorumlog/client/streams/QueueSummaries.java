@@ -115,7 +115,7 @@ public final class QueueSummaries {
             final byte[] target = policy.deadLetters();
             if (target != null) {
                 summary.keptLetters = keepLast.get(target);
-                byTarget.computeIfAbsent(target, unused -> new ArrayList<>()).add(summary);
+                byTarget.computeIfAbsent(target, _ -> new ArrayList<>()).add(summary);
             }
         }
         countDeadLetters(byTarget);

@@ -66,7 +66,7 @@ final class RequeuePlanner {
 
     private Reply askOnce(final Object... command) {
         return replies.computeIfAbsent(
-                Arrays.stream(words(command)).map(ByteBuffer::wrap).toList(), unused -> client.command(words(command)));
+                Arrays.stream(words(command)).map(ByteBuffer::wrap).toList(), _ -> client.command(words(command)));
     }
 
     private GroupReader.Policy policy(final byte[] stream, final DeadLetter letter) {

@@ -43,7 +43,7 @@ final class JobEdits {
         final JobSelection selection = new JobSelection(queue, action);
         final long deliveries = request.number("deliveries", 0, Long.MAX_VALUE, 0);
         selection.add(JobListing.state(request), request.name("holder"), request.id("id"), deliveries);
-        final ActionResult result = selection.apply(unused -> true);
+        final ActionResult result = selection.apply(_ -> true);
         if (result.changed() == 0 || !result.isComplete()) {
             throw new Refusal(result.text().contains("UNCERTAIN") ? 504 : 409, result.text());
         }

@@ -24,7 +24,7 @@ final class LagHistory {
     synchronized List<Sample> record(GroupState state) {
         ArrayDeque<Sample> samples = groups.computeIfAbsent(
                 List.of(ByteBuffer.wrap(state.stream), ByteBuffer.wrap(state.group.name())),
-                unused -> new ArrayDeque<>());
+                _ -> new ArrayDeque<>());
         if (samples.isEmpty() || state.atMs - samples.getLast().atMs() >= STEP_MS) {
             samples.add(new Sample(state.atMs, state.group.lag(), state.group.pending()));
         }

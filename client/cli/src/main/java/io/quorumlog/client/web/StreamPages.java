@@ -74,7 +74,7 @@ final class StreamPages {
             case "pending" -> StreamSurvey.Row::pending;
             case "age" -> StreamSurvey.Row::ageMs;
             case "length" -> row -> row.length;
-            case "name" -> unused -> 0;
+            case "name" -> _ -> 0;
             default -> throw new Refusal(400, "sort=: must be lag, pending, age, length or name");
         };
         answer(request, json -> {

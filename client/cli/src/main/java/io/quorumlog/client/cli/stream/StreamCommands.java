@@ -35,7 +35,7 @@ final class StreamCommands {
     }
 
     void scan(byte[] pattern, Consumer<byte[]> visitor) {
-        StreamNames.forEach(client, pattern, visitor.andThen(unused -> printer.flush()));
+        StreamNames.forEach(client, pattern, visitor.andThen(_ -> printer.flush()));
     }
 
     private void sayIfNone(String what) {
