@@ -84,7 +84,7 @@ final class MachineState<M extends StateMachine> {
         bytesSinceMark += batch.size() + MESSAGE_OVERHEAD;
         final LastBatch last = lastBatches.get(batch.from());
         if (last != null && batch.number() <= last.number()) {
-            return List.of();
+            return new ArrayList<>();
         }
         lastBatches.put(batch.from(), new LastBatch(batch.number(), id));
         final Instant time = Instant.ofEpochMilli(id.ms());

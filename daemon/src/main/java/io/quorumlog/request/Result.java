@@ -194,6 +194,8 @@ public final class Result {
     }
 
     /** Writes a value other than a plan. */
+    @SuppressWarnings(
+            "IfChainToSwitch") // A switch over types is linked at its first use, which would stall the event loop.
     public void writeTo(final Replies replies) {
         if (value instanceof Value known) {
             known.write(replies, first, second);

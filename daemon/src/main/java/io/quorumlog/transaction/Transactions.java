@@ -77,7 +77,7 @@ public final class Transactions {
 
     /** Returns the connection's transaction, which is created on first use and then reused. */
     private Transaction of(final CommandContext context) {
-        if (context.transaction() == QueuedCommands.NONE) {
+        if (QueuedCommands.NONE.equals(context.transaction())) {
             context.setTransaction(new Transaction(context.node(), budget));
         }
         return Transaction.of(context);

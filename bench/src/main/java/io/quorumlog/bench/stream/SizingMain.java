@@ -265,6 +265,7 @@ final class SizingMain implements Callable<Integer> {
                 .orElseThrow();
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency.
     private static void print(final String format, final Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }

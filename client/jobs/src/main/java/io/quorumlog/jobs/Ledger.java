@@ -137,9 +137,8 @@ final class Ledger {
     /** Returns the queues that must not be read, because too many of their jobs are deferred. */
     synchronized Set<String> blockedQueues() {
         final Map<String, LongSummaryStatistics> totals = new HashMap<>();
-        deferredBytes.forEach(
-                (job, bytes) -> totals.computeIfAbsent(job.id.queue(), _ -> new LongSummaryStatistics())
-                        .accept(bytes));
+        deferredBytes.forEach((job, bytes) -> totals.computeIfAbsent(job.id.queue(), _ -> new LongSummaryStatistics())
+                .accept(bytes));
         totals.values().removeIf(total -> total.getCount() < MAX_DEFERRED_JOBS && total.getSum() < MAX_DEFERRED_BYTES);
         return totals.keySet();
     }
@@ -428,7 +427,7 @@ final class Ledger {
     synchronized List<PendingReport> reports() {
         if (isAbandoned) {
             // A run may have announced its report as lost.
-            return List.of();
+            return new ArrayList<>();
         }
         final List<PendingReport> reports = new ArrayList<>();
         for (final HeldJob job : held.values()) {

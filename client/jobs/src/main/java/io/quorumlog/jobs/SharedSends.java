@@ -151,7 +151,7 @@ final class SharedSends {
     private synchronized List<Waiter> takeOrRelease() {
         if (waitersByStream.isEmpty()) {
             release();
-            return List.of();
+            return new ArrayList<>();
         }
         final Set<Waiter> waiters = waitersByStream.values().iterator().next();
         final String stream = waiters.iterator().next().stream;

@@ -38,6 +38,7 @@ final class Boot3Health implements ImportBeanDefinitionRegistrar {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     private Object invoke(final Object proxy, final Method method, final Object[] arguments) throws Throwable {
         if (method.isDefault()) {
             return InvocationHandler.invokeDefault(proxy, method, arguments);

@@ -105,7 +105,7 @@ public final class BlockingRead extends FreshReply {
             poll(result);
         }
         context.proposer().expectReply(0);
-        isEmpty = result.value() == EMPTY;
+        isEmpty = EMPTY.equals(result.value());
         final boolean isRetry = result.outcome() != Outcome.TAKEN;
         context.appendPlace().onAttempt(result.outcome(), retry);
         parkedFor = isRetry ? result.outcome().waitsFor() : Wait.CLIENT;
@@ -238,7 +238,7 @@ public final class BlockingRead extends FreshReply {
     }
 
     private void answer(final Result result) {
-        if (result.value() == EMPTY && quitIfDraining()) {
+        if (EMPTY.equals(result.value()) && quitIfDraining()) {
             ReplyStage.endBatch(command, result, context);
             return;
         }

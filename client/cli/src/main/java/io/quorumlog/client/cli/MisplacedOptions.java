@@ -71,6 +71,6 @@ final class MisplacedOptions {
                 default -> {}
             }
         }
-        return positions;
+        return List.copyOf(positions);
     }
 }

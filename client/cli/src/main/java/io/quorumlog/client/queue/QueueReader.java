@@ -171,7 +171,6 @@ public final class QueueReader {
             return false;
         }
         return formerNames.computeIfAbsent(
-                ByteBuffer.wrap(name),
-                _ -> DeadLetterCounts.isFormerName(client, deadLetters, name, stream, group));
+                ByteBuffer.wrap(name), _ -> DeadLetterCounts.isFormerName(client, deadLetters, name, stream, group));
     }
 }

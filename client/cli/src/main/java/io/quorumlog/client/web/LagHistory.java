@@ -23,8 +23,7 @@ final class LagHistory {
     /** Returns the group's samples, oldest first. */
     synchronized List<Sample> record(GroupState state) {
         ArrayDeque<Sample> samples = groups.computeIfAbsent(
-                List.of(ByteBuffer.wrap(state.stream), ByteBuffer.wrap(state.group.name())),
-                _ -> new ArrayDeque<>());
+                List.of(ByteBuffer.wrap(state.stream), ByteBuffer.wrap(state.group.name())), _ -> new ArrayDeque<>());
         if (samples.isEmpty() || state.atMs - samples.getLast().atMs() >= STEP_MS) {
             samples.add(new Sample(state.atMs, state.group.lag(), state.group.pending()));
         }

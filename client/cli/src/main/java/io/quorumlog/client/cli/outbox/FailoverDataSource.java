@@ -70,7 +70,7 @@ final class FailoverDataSource extends PGSimpleDataSource {
                     }
                     reasons.put(host, target == Target.WRITABLE ? "the session is read-only" : "it is no standby");
                 } catch (SQLException e) {
-                    candidates.remove(host);
+                    candidates.remove(/* element */ host);
                     reasons.put(host, reason(e));
                 }
             }

@@ -197,7 +197,7 @@ final class JobsCommand {
         if (word == null) {
             return all;
         }
-        return Set.of(JobState.parse(Words.text(word))
+        return EnumSet.of(JobState.parse(Words.text(word))
                 .orElseThrow(() -> wrong(STATE + " needs one of " + names(all) + ", not '" + escaped(word) + "'")));
     }
 

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 /** {@code queue list}: prints the jobs of each consumer group by their state. */
 final class QueueList {
     private static final String COLUMNS = "%-20s %-12s %9s %9s %9s %9s %9s  %s";
-    private static final String ON_DEAD_COLUMNS = "  %-31s %9s %9s %9s %19s  %s";
 
     private final QuorumLogClient client;
     private final ReplyPrinter printer;
@@ -100,8 +99,8 @@ final class QueueList {
 
     /** Its name spans the first two columns. */
     private void printOnDead(final byte[] group, final GroupCounts counts) {
-        printer.line(ON_DEAD_COLUMNS.formatted(
-                escaped(group), counts.ready(), counts.inFlight(), counts.retrying(), "", state(counts)));
+        printer.line("  %-31s %9s %9s %9s %19s  %s"
+                .formatted(escaped(group), counts.ready(), counts.inFlight(), counts.retrying(), "", state(counts)));
     }
 
     private static void writeOnDead(final JsonGenerator json, final GroupCounts counts) throws IOException {
