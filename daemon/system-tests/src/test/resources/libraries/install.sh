@@ -11,7 +11,6 @@ if [ "$2" = PYTHON ]; then
     "$tools/python/bin/python" -m pip install --no-index --no-build-isolation --no-deps --target . "$libraries/python"
 else
     cp "$programs"/*.mjs .
-    PATH=$tools/nodejs/bin:$PATH
     echo '{}' >package.json
     npm pack --offline --ignore-scripts "$libraries/javascript"
     npm install --offline --ignore-scripts --no-audit ./quorumlog-*.tgz "$tools/node/node_modules/@redis/client"

@@ -68,8 +68,8 @@ public final class LibrariesMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Files.exists(TOOLS.resolve("nodejs")) || !Files.exists(TOOLS.resolve("python"))) {
-            throw new IOException("Node.js or Python is missing in " + TOOLS + "; run .ci/install");
+        if (!Files.exists(TOOLS.resolve("python"))) {
+            throw new IOException("Python is missing in " + TOOLS + "; run .ci/install");
         }
         try (options) {
             for (final Contender system : options.launch(ROWS)) {
@@ -101,8 +101,7 @@ public final class LibrariesMain implements Callable<Integer> {
     private void startPrograms(final Contender system) throws IOException {
         String broker = "redis://127.0.0.1:" + system.prepare().address().getPort();
         Path clone = ROOT;
-        final ProcessBuilder node =
-                new ProcessBuilder(TOOLS + "/nodejs/bin/node", ROOT + "/client/javascript/bench/loads.mjs");
+        final ProcessBuilder node = new ProcessBuilder("node", ROOT + "/client/javascript/bench/loads.mjs");
         if (system instanceof ClusterContender nodes) {
             broker = nodes.cluster().servers();
             clone = clusters.isEmpty() ? ROOT : Path.of(nodes.name());

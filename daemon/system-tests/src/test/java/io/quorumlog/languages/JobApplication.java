@@ -95,23 +95,24 @@ enum JobApplication {
                 """.formatted(imports, body));
     }
 
-    private Built withPackage(final Path directory, final String tool, final String program) {
-        assumeTrue(Files.exists(Library.installed(tool)), tool + " is missing; run .ci/install");
+    private Built withPackage(final Path directory, final String tools, final String... command) {
+        assumeTrue(Files.exists(Library.installed(tools)), tools + " is missing; run .ci/install");
         RunningProgram.check(
                 directory,
                 "sh",
                 RESOURCES + "/libraries/install.sh",
                 Version.ROOT.toAbsolutePath().normalize().toString(),
                 name());
-        return new Built(directory, List.of(Library.installed(tool).toString(), program));
+        return new Built(directory, List.of(command));
     }
 
     private Built buildIn(final Path directory, final boolean usesLibrary) throws IOException {
         if (usesLibrary && this == PYTHON) {
-            return withPackage(directory, "python/bin/python", "billing.py");
+            return withPackage(
+                    directory, "python", Library.installed("python/bin/python").toString(), "billing.py");
         }
         if (usesLibrary && this == JAVASCRIPT) {
-            return withPackage(directory, "nodejs/bin/node", "billing.mjs");
+            return withPackage(directory, "node/node_modules", "node", "billing.mjs");
         }
         final List<String> command = switch (this) {
             case PYTHON -> {

@@ -109,12 +109,12 @@ class JobApplicationGuideIT {
                 JAVASCRIPT.build(cluster.directory(), UnaryOperator.identity()).directory();
         RunningProgram.check(directory, "cp", "-R", ROOT + "/docs/examples/jobs/nestjs/.", ".");
         Files.copy(ROOT.resolve("client/javascript/test-support/types.cts"), directory.resolve("src/types.ts"));
-        runTool(directory, "tsc --module node16 --strict --noEmit --types node src/types.ts");
+        runTool(directory, "tsc --ignoreConfig --module node16 --strict --noEmit --types node src/types.ts");
         runTool(directory, "tsc");
         // In one process, Jest does not exit while the library has left a socket or a timer open.
         runTool(directory, "jest --runInBand --cacheDirectory cache");
         final Map<String, String> environment = Map.of("QUORUMLOG_SERVERS", cluster.servers());
-        try (RunningProgram program = RunningProgram.start(directory, environment, node(), "dist/src/main.js")) {
+        try (RunningProgram program = RunningProgram.start(directory, environment, "node", "dist/src/main.js")) {
             program.awaitLines("invoice", lines -> lines.contains("to ada: Please pay 900 cents"));
             program.terminate();
             program.awaitEnd();
@@ -122,12 +122,10 @@ class JobApplicationGuideIT {
     }
 
     private void runTool(final Path directory, final String command) {
-        final List<String> words = new ArrayList<>(List.of("env", "QUORUMLOG_SERVERS=" + cluster.servers(), node()));
+        final List<String> words = new ArrayList<>(List.of("env", "QUORUMLOG_SERVERS=" + cluster.servers(), "node"));
+        // Jest needs this flag to load NestJS, which consists of ES modules.
+        words.add("--experimental-vm-modules");
         words.addAll(List.of(("../node_modules/.bin/" + command).split(" ", -1)));
         RunningProgram.check(directory, words.toArray(String[]::new));
-    }
-
-    private static String node() {
-        return Library.installed("nodejs/bin/node").toString();
     }
 }

@@ -45,7 +45,7 @@ enum Language {
                         installation.classPath(),
                         name);
             case PYTHON -> installed(installation, "python/bin/python", name + ".py");
-            case JAVASCRIPT -> installed(installation, "nodejs/bin/node", name + ".mjs");
+            case JAVASCRIPT -> node(installation, name + ".mjs");
         };
     }
 
@@ -57,5 +57,15 @@ enum Language {
         assumeTrue(Files.exists(TOOLS.resolve(tool)), tool + " is missing; run .ci/install");
         final Path program = installation.directory(this).resolve(file);
         return new ProcessBuilder(TOOLS.resolve(tool).toString(), program.toString());
+    }
+
+    static ProcessBuilder node(final String file) {
+        return node(Installation.CURRENT, file);
+    }
+
+    static ProcessBuilder node(final Installation installation, final String file) {
+        assumeTrue(Files.exists(TOOLS.resolve("node")), "node-redis is missing; run .ci/install");
+        return new ProcessBuilder(
+                "node", installation.directory(JAVASCRIPT).resolve(file).toString());
     }
 }

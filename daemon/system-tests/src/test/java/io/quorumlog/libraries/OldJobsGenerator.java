@@ -190,15 +190,14 @@ final class OldJobsGenerator extends VersionScenarios {
     private static ProcessBuilder sender(final Language language) throws IOException {
         return switch (language) {
             case JAVA -> language.program(PREVIOUS, OldOutboxSender.class.getName());
-            case PYTHON -> install(language, "python-apps/bin/python", "sender.py");
-            case JAVASCRIPT -> install(language, "nodejs/bin/node", "sender.mjs");
+            case PYTHON -> language.installed(PREVIOUS, "python-apps/bin/python", install(language, "sender.py"));
+            case JAVASCRIPT -> Language.node(PREVIOUS, install(language, "sender.mjs"));
         };
     }
 
-    private static ProcessBuilder install(final Language language, final String tool, final String file)
-            throws IOException {
+    private static String install(final Language language, final String file) throws IOException {
         Files.copy(SENDERS.resolve(file), PREVIOUS.directory(language).resolve(file), REPLACE_EXISTING);
-        return language.installed(PREVIOUS, tool, file);
+        return file;
     }
 
     private void storeNode(final String archive) throws IOException {

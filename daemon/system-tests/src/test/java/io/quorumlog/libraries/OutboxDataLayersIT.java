@@ -65,8 +65,8 @@ final class OutboxDataLayersIT {
             Files.copy(PROGRAMS.resolve(file), directory.resolve(file));
         }
         final String compiler = ROOT + "/client/javascript/node_modules/.bin/tsc";
-        run(directory, Language.JAVASCRIPT.installed("nodejs/bin/node", compiler));
-        send(directory, Language.JAVASCRIPT.installed("nodejs/bin/node", "layers/layers.mts"));
+        run(directory, Language.node(compiler));
+        send(directory, Language.node("layers/layers.mts"));
 
         assertLayers("Prisma 7", "Prisma 8", "Drizzle", "Kysely", "Knex", "TypeORM", "postgres.js");
         assertRows(TENANT, "the option");

@@ -131,7 +131,7 @@ final class OutboxSendersIT {
         final Path driver = Version.ROOT
                 .resolve("target/libraries/" + version + "/node_modules/pg")
                 .toAbsolutePath();
-        run(kind, Language.JAVASCRIPT.installed("nodejs/bin/node", "outbox-sender.mjs"), postgres.url(), driver, kind);
+        run(kind, Language.node("outbox-sender.mjs"), postgres.url(), driver, kind);
     }
 
     private static void run(final String queue, final ProcessBuilder program, final Object... arguments) {

@@ -65,14 +65,11 @@ final class TrackedLanguagesIT extends Scenarios {
 
     /** Java's interpreter runs in its own module. */
     @ParameterizedTest
-    @CsvSource({
-        "PYTHON, python/bin/python, python/tests/tracked_cases.py",
-        "JAVASCRIPT, nodejs/bin/node, javascript/test-support/tracked-cases.js"
-    })
-    void theClusterPassesTheCasesOfTheTestClients(final Language language, final String tool, final String file)
-            throws IOException {
+    @CsvSource({"PYTHON, python/tests/tracked_cases.py", "JAVASCRIPT, javascript/test-support/tracked-cases.js"})
+    void theClusterPassesTheCasesOfTheTestClients(final Language language, final String file) throws IOException {
+        final String program = CLIENT.resolve(file).toString();
         final ProcessBuilder builder =
-                language.installed(tool, CLIENT.resolve(file).toString());
+                language == Language.PYTHON ? language.installed("python/bin/python", program) : Language.node(program);
         builder.command().add(cluster().servers());
         final Path installed = Installation.CURRENT.directory(language);
         final Driver interpreter = launch("cases", builder, Map.of("PYTHONPATH", installed.toString()));
