@@ -62,8 +62,7 @@ class Link {
     constructor(settings, {ref = true} = {}) {
         this.settings = settings;
         this.#ref = ref;
-        this.#finder = finders.get(settings) ?? new LeaderFinder(settings);
-        finders.set(settings, this.#finder);
+        this.#finder = finders.getOrInsertComputed(settings, () => new LeaderFinder(settings));
     }
 
     /**

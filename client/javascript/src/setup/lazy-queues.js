@@ -25,12 +25,11 @@ class LazyQueues {
      * @param {QueueOptions} options
      */
     add(queue, options) {
-        const pending = this.#waiting.get(queue) ?? [];
+        const pending = this.#waiting.getOrInsert(queue, []);
         const earlier = options.update ? pending.slice(-1) : pending;
         if (!earlier.some(each => isDeepStrictEqual(each, {...options}))) {
             pending.push({...options});
         }
-        this.#waiting.set(queue, pending);
     }
 
     /** @param {string} queue */

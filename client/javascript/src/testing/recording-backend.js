@@ -101,9 +101,7 @@ class RecordingBackend {
 
     /** @param {string} queue @returns {MemoryStore} */
     store(queue) {
-        const store = this.#stores.get(queue) ?? new MemoryStore(queue, this);
-        this.#stores.set(queue, store);
-        return store;
+        return this.#stores.getOrInsertComputed(queue, () => new MemoryStore(queue, this));
     }
 
     /** @template T @param {Promise<T>} call */
@@ -121,9 +119,7 @@ class RecordingBackend {
             return jobs.map(job => this.record(job));
         }
         const name = JSON.stringify([jobs[0].queue, deduplicationId]);
-        const ids = this.#sentOnce.get(name) ?? [this.record(jobs[0])];
-        this.#sentOnce.set(name, ids);
-        return ids;
+        return this.#sentOnce.getOrInsertComputed(name, () => [this.record(jobs[0])]);
     }
 
     /** @param {NewJob} job @param {api.Overlap} [overlap] */
@@ -366,9 +362,7 @@ class RecordingBackend {
 
     /** @param {string} queue */
     entries(queue) {
-        const entries = this.#entries.get(queue) ?? new Set();
-        this.#entries.set(queue, entries);
-        return entries;
+        return this.#entries.getOrInsertComputed(queue, () => new Set());
     }
 }
 

@@ -15,9 +15,7 @@ class DueWaits {
     /** @param {Waiter} waiter */
     add(waiter) {
         const rank = Math.floor(Math.log2(waiter.pause));
-        const line = this.#lines.get(rank) ?? new Heap();
-        this.#lines.set(rank, line);
-        line.add(waiter, waiter.dueAt);
+        this.#lines.getOrInsertComputed(rank, () => new Heap()).add(waiter, waiter.dueAt);
         this.#byDeadline.add(waiter, waiter.deadline);
     }
 
