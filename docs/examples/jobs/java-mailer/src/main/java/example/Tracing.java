@@ -49,11 +49,6 @@ final class Tracing implements Middleware, TextMapGetter<Job> {
     }
 
     @Override
-    public Iterable<String> keys(Job job) {
-        return job.fields().keySet();
-    }
-
-    @Override
     public String get(Job job, String field) {
         return job.optionalText(field).orElse(null);
     }
