@@ -129,6 +129,31 @@ final class ReclaimAdviceTest {
         follow(untilRefused(i -> CAPPED), "TRIM \\d+", true);
     }
 
+    /** XTRIM asks for the refusal's text after it has selected its stream. */
+    @ParameterizedTest
+    @CsvSource({"MAXLEN 0, 0", "MINID 99999999999999, 0", "MAXLEN 3, 3"})
+    void findingTheAdviceLeavesTheCommandItsStream(final String limit, final int left) {
+        start(Level.NEWEST, "auto", new Retained(4 << 20, 0, 0));
+        write(3, "APPEND carried");
+        final long carried = leader.log.lastClientIndex();
+        while (leader.log.baseIndex() < carried) {
+            write(1, CAPPED);
+        }
+        write(1, "APPEND later");
+        write(10, BACKLOG);
+        final String entries = leader.ask("READ 0");
+        untilRefused(i -> {
+            cluster.members.forEach(each -> each.disk.size -= each.disk.freeBytes() / 8);
+            cluster.run(500);
+            return "EXPIRE backlog " + (100_000 + i);
+        });
+
+        assertEquals(":" + (10 - left), leader.ask("XTRIM backlog " + limit));
+
+        assertEquals(":" + left, leader.ask("XLEN backlog"));
+        assertEquals(entries, leader.ask("READ 0"));
+    }
+
     @Test
     void logOfMostlyPlainEntriesGetsTheAdviceForThose() {
         start(Level.NEWEST, "auto", Retained.ALL);

@@ -200,6 +200,12 @@ public final class CarriedEntries {
         }
     }
 
+    /** The ID of the newest run, even if that was dropped. It holds until the next call. */
+    StreamId lastId() {
+        stream.findRuns(rows, row);
+        return stream.lastId;
+    }
+
     /** See {@link PlainRun#bytesBefore}. This is its value for the next run. */
     long totalBytes() {
         readTree();

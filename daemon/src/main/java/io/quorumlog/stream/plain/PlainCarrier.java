@@ -18,7 +18,8 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Makes a leader copy plain entries into {@link PlainRun}s, in the order of the log. Its only state is the stream's last ID, so a new
- * leader continues where the log ends. The table must be ready, and every method selects the stream.
+ * leader continues where the log ends. The table must be ready. Only the methods that write select the stream, because a
+ * command may ask the others for the text of a refusal while its own stream is selected.
  */
 public final class PlainCarrier {
     private final ReplicaLog log;
@@ -54,9 +55,8 @@ public final class PlainCarrier {
 
     /** The first untrimmed plain entry that is not carried completely; above the log's last index if there is none. */
     public long next() {
-        streams.selectRuns();
         final long first = Math.max(log.nextFirstIndex(), log.firstIndex());
-        final long lastCarried = stream.lastId.ms();
+        final long lastCarried = carried.lastId().ms();
         if (lastCarried >= first && log.reader().recordLength(lastCarried) > carriedBytesOf(lastCarried)) {
             return lastCarried;
         }
@@ -74,7 +74,8 @@ public final class PlainCarrier {
     }
 
     private long nextPieceOf(final long index) {
-        return index == stream.lastId.ms() ? stream.lastId.sequence() + 1 : 0;
+        final StreamId lastId = carried.lastId();
+        return index == lastId.ms() ? lastId.sequence() + 1 : 0;
     }
 
     /**
@@ -90,6 +91,7 @@ public final class PlainCarrier {
         collect(next, end, (int) carriedBytesOf(next));
         PlainRun.encodeHeader(run, last, piece, previous, bytesBefore);
 
+        streams.selectRuns();
         final int payloadLength = PlainRun.RECORDS_OFFSET + length;
         final int nodes = streams.index().nodesForAdd(stream);
         final int listBytes = nodes * streams.index().maxListBytes();
