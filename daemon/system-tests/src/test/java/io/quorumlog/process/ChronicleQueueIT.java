@@ -1,6 +1,7 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ final class ChronicleQueueIT {
 
         assertEquals(0, process.waitFor(), () -> read(place.resolve("errors")));
         assertEquals(first + " hello\n" + second + " gr\u00fc\u00dfe\n" + written, output);
+        assertNoJvmWarning(place);
     }
 
     @Test
@@ -71,9 +73,16 @@ final class ChronicleQueueIT {
                     first + " hello\n" + written + second + " again\n",
                     read(output),
                     () -> read(place.resolve("errors")));
+            assertNoJvmWarning(place);
         } finally {
             process.destroyForcibly().waitFor();
         }
+    }
+
+    /** The JVM warns of native calls and of {@code sun.misc.Unsafe} unless the command allows them. */
+    private static void assertNoJvmWarning(final Path place) {
+        final String errors = read(place.resolve("errors"));
+        assertFalse(errors.contains("WARNING:"), errors);
     }
 
     /** Adds table entries and a batch to the log. Returns the lines that a reader must print for them. */
