@@ -69,12 +69,11 @@ final class SimProducer {
         long bytes = 0;
         while (bytes < DiskPlan.MIN_DISK_BYTES / 3) {
             final String error = await(() -> add(false, PADDING_BYTES));
-            final Matcher advice = ADVICE.matcher(error);
+            final String advice = advice(error);
             if (error.isEmpty()) {
                 bytes += PADDING_BYTES;
-            } else if (advice.find()
-                    && (followed.isEmpty() || (!followed.equals(advice.group(1)) && plainBytes() > SPARE_BYTES))) {
-                followed = advice.group(1);
+            } else if (!advice.isEmpty() && (followed.isEmpty() || (!followed.equals(advice) && mayNeedMoreAdvice()))) {
+                followed = advice;
                 check(await(() -> follow(error)).isEmpty(), "the command is refused that is named by " + error);
             } else {
                 checkProgress(deadlineNs, "long after a deletion, XADD is told " + error);
@@ -102,10 +101,16 @@ final class SimProducer {
         return refusal;
     }
 
-    /** The size of the plain entries that are not trimmed. */
-    private long plainBytes() {
+    /** Plain entries may take the space, or be more than retention allows to carry. */
+    private boolean mayNeedMoreAdvice() {
         final CommittedLog log = simulation.invariants().committed();
-        return LongStream.rangeClosed(log.trimmedBefore(log.lastIndex()), log.lastIndex())
+        final long harmlessBytes = simulation.plan().disks.hasRetention() ? 0 : SPARE_BYTES;
+        return plainBytesFrom(log.plainTrimmedBefore(log.lastIndex())) > harmlessBytes;
+    }
+
+    private long plainBytesFrom(final long index) {
+        final CommittedLog log = simulation.invariants().committed();
+        return LongStream.rangeClosed(index, log.lastIndex())
                 .mapToObj(log::entry)
                 .filter(entry -> entry.kind() == RecordKind.CLIENT)
                 .mapToLong(entry -> LogRecord.HEADER_LENGTH + entry.payload().length)
@@ -144,7 +149,7 @@ final class SimProducer {
         final String command = leader.reclaimCommand();
         final boolean mayBlock = leader.log().level() < Level.PLAIN_RUNS
                 || simulation.plan().disks.hasRetention();
-        return command.isEmpty() && mayBlock && plainBytes() > 0
+        return command.isEmpty() && mayBlock && plainBytesFrom(firstIndex()) > 0
                 ? "TRIM " + (leader.log().commitWatermark() + 1)
                 : command;
     }
@@ -164,10 +169,24 @@ final class SimProducer {
     }
 
     private void follow(final String refusal) {
-        final Matcher advice = ADVICE.matcher(refusal);
-        if (advice.find()) {
-            send(advice.group(1));
+        final String advice = advice(refusal);
+        if (!advice.isEmpty()) {
+            send(advice);
         }
+    }
+
+    /** The command that a refusal names, or an empty string. Where it leaves the index to the user, all carried entries go. */
+    private String advice(final String refusal) {
+        final Matcher named = ADVICE.matcher(refusal);
+        if (named.find()) {
+            return named.group(1);
+        }
+        return refusal.contains("delete the oldest plain entries with TRIM") ? "TRIM " + firstIndex() : "";
+    }
+
+    private long firstIndex() {
+        final CommittedLog log = simulation.invariants().committed();
+        return log.trimmedBefore(log.lastIndex());
     }
 
     private void send(final String command) {

@@ -576,7 +576,7 @@ final class Simulation {
 
     /**
      * A member's disk is full, and only more space could give the rest a majority. That is no fault if another member has lost
-     * its disk, or if the log has only plain entries, for which writes do not stop early.
+     * its disk.
      */
     private boolean isMajorityLostToDisks() {
         final long able = members().stream()
@@ -584,7 +584,7 @@ final class Simulation {
                 .filter(node -> !node.isUp()
                         || !(node.log().isBlank() || node.disk().room().isReserveLow()))
                 .count();
-        return (invariants.blankMembers() > 0 || !invariants.streams().hasMessages())
+        return invariants.blankMembers() > 0
                 && 2 * able <= members().size()
                 && members().stream().anyMatch(id -> node(id).disk().room().isReserveLow());
     }

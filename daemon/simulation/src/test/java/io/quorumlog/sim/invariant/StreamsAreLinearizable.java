@@ -57,11 +57,6 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         return states.get(now()).keySet();
     }
 
-    /** Whether any message was ever committed. */
-    public boolean hasMessages() {
-        return !added.isEmpty();
-    }
-
     /** How many streams have expired. */
     public int expired() {
         return expired;
