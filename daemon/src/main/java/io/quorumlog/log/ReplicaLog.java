@@ -343,9 +343,16 @@ public final class ReplicaLog implements RaftLog {
         if (timestampMs > lastTimestampMs()) {
             return limit + 1;
         }
-        long high = Math.min(limit + 1, endIndexOfFileAt(timestampMs));
-        long low = Math.min(limit + 1, Math.max(from, firstIndexOfFileAt(timestampMs)));
-        while (low < high) {
+        final long end = Math.min(limit + 1, endIndexOfFileAt(timestampMs));
+        final long start = Math.min(limit + 1, Math.max(from, firstIndexOfFileAt(timestampMs)));
+        final long found = searchTime(timestampMs, start, end);
+        // A file's last timestamp can be that of a superseded entry, and then later files may have older entries.
+        return found < end ? found : searchTime(timestampMs, found, limit + 1);
+    }
+
+    private long searchTime(final long timestampMs, final long start, final long end) {
+        long low = start;
+        for (long high = end; low < high; ) {
             // The roundest index, so that a search that is repeated after a disk read probes the same ones although the
             // log grows.
             final long middle = (high - 1) & -Long.highestOneBit((low - 1) ^ (high - 1));

@@ -49,6 +49,25 @@ final class ReplicaLogTest {
     }
 
     @Test
+    void searchByTimeIgnoresTheTimestampsOfSupersededEntries() {
+        fixture.log.persistHardState(1, 2, false);
+        fixture.append(RecordKind.CLIENT, new byte[0], 1_000);
+        while (fixture.stream.currentFile() < 3) {
+            fixture.append(RecordKind.CLIENT, new byte[100], 9_000);
+            fixture.settle();
+        }
+        fixture.log.persistHardState(2, 0, false);
+        for (int index = 2; index <= 4; index++) {
+            fixture.log.appendReplicated(LogFixture.record(RecordKind.CLIENT, index, 2, 1_000L * index, new byte[0]));
+        }
+
+        for (int index = 1; index <= 5; index++) {
+            assertEquals(index, fixture.log.firstIndexAt(1_000L * index - 1, 1, 4));
+            assertEquals(index, fixture.log.firstIndexAt(1_000L * index, 1, 4));
+        }
+    }
+
+    @Test
     void replicatedEntryIsStoredByteForByte() {
         fixture.log.persistHardState(3, 0, false);
         final LogRecord entry = LogFixture.record(RecordKind.CLIENT, 1, 3, 77, "payload".getBytes(UTF_8));
