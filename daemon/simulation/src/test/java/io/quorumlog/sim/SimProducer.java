@@ -125,7 +125,8 @@ final class SimProducer {
                 .anyMatch(id -> simulation.node(id).disk().room().isReserveLow())) {
             check(simulation.queue().nowNs() < deadlineNs, "a follower stays full");
             final SimNode leader = simulation.leader();
-            if (command.isEmpty() && leader != null) {
+            final boolean isLate = simulation.queue().nowNs() > deadlineNs - PATIENCE_NS / 2;
+            if (leader != null && (command.isEmpty() || (isLate && mayNeedMoreAdvice()))) {
                 command = reclaimCommand(leader);
                 sendUnlessEmpty(command);
             }
