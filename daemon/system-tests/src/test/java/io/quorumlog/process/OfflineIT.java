@@ -101,7 +101,7 @@ final class OfflineIT {
         assertEquals(0, dumped.status, dumped.output);
         final List<String> lines = dumped.output.lines().toList();
         assertEquals(3, lines.size(), dumped.output);
-        assertTrue(lines.get(0).matches("1@1 20\\S+Z cluster 22 \".*\""), lines.get(0));
+        assertTrue(lines.get(0).matches("1@1 20\\S+Z cluster 23 \".*\""), lines.get(0));
         assertTrue(lines.get(1).matches("2@1 20\\S+Z client 8 \"hello\\\\n\\\\xc3\\\\xbc\""), lines.get(1));
         assertTrue(lines.get(2).matches("3@1 20\\S+Z client 6 \"second\""), lines.get(2));
         assertEquals(before, contents());
