@@ -176,7 +176,7 @@ final class TlsIT {
         final String closed = "Error: Server closed the connection"; // whatever the node says
 
         assertEquals(closed, byTls(REDIS_CLI, as(stranger), "PING"));
-        awaitLine(leader, "TLS: PKIX path");
+        awaitLine(leader, "TLS: (certificate_unknown) PKIX path");
         assertEquals(closed, byTls(REDIS_CLI, as(server), "PING"));
         awaitLine(leader, "Extended key usage does not permit use for TLS client authentication");
     }
