@@ -418,8 +418,8 @@ public final class TlsHandshaker implements AutoCloseable {
         if (e.getMessage() == null) {
             return "closed during the TLS handshake";
         }
-        // The JDK reports this for an unencrypted alert, which OpenSSL sends.
-        final boolean isPlainAlert = e.getMessage().startsWith("Insufficient buffer remaining for AEAD");
+        // OpenSSL sends its alert unencrypted, which the JDK mentions only in the cause.
+        final boolean isPlainAlert = String.valueOf(e.getCause()).contains("Unexpected plaintext alert");
         return "TLS: " + (isPlainAlert ? "the other end rejected this node's certificate" : e.getMessage());
     }
 
