@@ -75,7 +75,7 @@ class CheckpointTest {
     @ValueSource(booleans = {true, false})
     void checkpointsPauseUnlessADiskIsNearlyFull(final boolean isNearlyFull) {
         final SingleMember member = new SingleMember(8 * 1024, SingleMember.SMALL_LIMITS);
-        member.disk.free = isNearlyFull ? 1 << 20 : member.disk.free;
+        member.disk.free = isNearlyFull ? 512 << 20 : member.disk.free;
         member.register("WRITER");
 
         assertTrue(isTrimSoonFollowedByACheckpoint(member));
