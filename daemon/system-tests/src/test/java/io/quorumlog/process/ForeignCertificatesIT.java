@@ -70,6 +70,17 @@ final class ForeignCertificatesIT {
 
     @Test
     @Tag("slow")
+    void clientThatDistrustsTheNodeIsExplainedInTheLog() {
+        start();
+
+        Commands.output(
+                "openssl", "s_client", "-verify_return_error", "-connect", "127.0.0.1:" + cluster.clientPort(1));
+
+        awaitLine("TLS: the other end rejected this node's certificate");
+    }
+
+    @Test
+    @Tag("slow")
     void renewalForServersOnlyIsRefusedAndAStartSaysTheSame() throws IOException {
         start();
         final String refusal = "tls-cert=" + directory.resolve("tls.crt") + ": lacks the extended key usage clientAuth";

@@ -182,15 +182,6 @@ final class TlsIT {
     }
 
     @Test
-    void redisCliThatDistrustsTheNodeIsExplainedInTheLog() {
-        final TestCertificates others = TestCertificates.in(CLUSTER.directory().resolve("others"));
-
-        byTls(REDIS_CLI, List.of("--cacert", others.ca().toString()), "PING");
-
-        awaitLine(leader, "TLS: the other end rejected this node's certificate");
-    }
-
-    @Test
     void redisBenchmarkDrivesAPipeline() {
         final int appends = 100 * 128;
         final long before = CLUSTER.figure(leader, "appends_total");
