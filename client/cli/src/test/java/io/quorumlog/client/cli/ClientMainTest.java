@@ -618,7 +618,8 @@ class ClientMainTest {
         assertEquals("3\n", output());
         assertEquals(0, command("trim", "1"));
         assertEquals("3\n", output());
-        assertFails(command("trim"), "wrong number of arguments for 'trim'; usage: trim INDEX; example: trim 1000");
+        assertFails(
+                command("trim"), "wrong number of arguments for 'trim'; usage: trim INDEX [keep]; example: trim 1000");
         assertFails(
                 command("trim", "x"),
                 "index 'x': plain decimal digits expected; trim is for the plain log; for a stream, use xtrim STREAM maxlen N");
