@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * passed it or has it pending. Of the others, none may stay at the start of the stream, or in a long gap.
  */
 @NullMarked
+@Tag("slow")
 class FinishedGapsModelTest extends QueueFixture {
     private static final int STEPS = 400;
     private static final List<String> GROUPS = List.of("g", "ordered");
