@@ -7,9 +7,9 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Every run also checks the invariants, so these seeds continue the sample of {@link MoreMixedSeedsTest}. */
+/** Every run also checks the invariants, so these seeds follow those of {@link LongSimulationTest}. */
 class DeterminismTest {
-    private static final long FIRST = MoreMixedSeedsTest.END;
+    private static final long FIRST = LongSimulationTest.MIXED_SEEDS + 1;
     private static final long SEEDS = 8;
 
     @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LongSimulationTest {
     static final long PLAIN_SEEDS = 400;
-    static final long MIXED_SEEDS = 300;
+    static final long MIXED_SEEDS = 332;
 
     private static final Mix PLAIN = Mix.of(Feature.PLAIN_ENTRIES);
     private static final long UPGRADE_SEEDS = 120;

@@ -4,10 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * A sample of seeds with plain entries, and the operator's mistakes. The default tier's other seeds are in {@link
- * MixedSeedsTest}, {@link MoreMixedSeedsTest} and {@link DeterminismTest}, because only classes run in parallel.
- */
+/** A sample of seeds with plain entries, and the operator's mistakes. {@link DeterminismTest} has seeds that draw their own mix. */
 class SimulationTest {
     private static final long SAMPLE_SEEDS = 80;
     private static final int MISTAKE_SEEDS = 30;
