@@ -13,7 +13,7 @@ final class AppendCall {
         BATCH,
         /** Sends nothing. It completes when the writer is registered and all earlier calls have ended. */
         LAST_APPENDED,
-        /** WRITER or WRITEREND. No caller waits for it. */
+        /** WRITER, OUTCOME or WRITEREND. No caller waits for it. */
         CONTROL
     }
 

@@ -298,6 +298,9 @@ final class AppendPipeline implements Runnable {
             returned.add(call);
         } else if (hasWriter && failure.code().equals("SKIPPED")) {
             onSkipped(call, failure);
+        } else if (call.mayBeStored && !writer.isNamed() && failure.code().equals("OOM")) {
+            sequencer.giveUp(call, failure);
+            returned.add(call);
         } else if (hasWriter && failure.code().equals("TRIMMED")) {
             fail(call, new UncertainException("the record of number " + call.number + " has been trimmed"));
         } else if (failure.code().equals("CONFLICT")) {
@@ -312,7 +315,10 @@ final class AppendPipeline implements Runnable {
 
     /** The number is not in the log and never will be. Typically a rejection was lost with its connection. */
     private void onSkipped(AppendCall call, Reply.Failure failure) {
-        if (writer.isNamed()) {
+        Reply.Failure noRoom = sequencer.reasonForGivingUp(call);
+        if (noRoom != null) {
+            results.reject(call, Replies.exception(noRoom));
+        } else if (writer.isNamed()) {
             writer.onSettled(call.number);
             results.reject(call, new ServerErrorException(failure.text()));
         } else {

@@ -1,5 +1,6 @@
 package io.quorumlog.client;
 
+import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.util.Deque;
 
@@ -12,6 +13,9 @@ final class Sequencer {
     private final Writer writer; // null: appends are always plain
     private final CallResults results;
     private long nextNumber = 1; // of an unnamed writer
+    private long lastGivenUp; // the highest number that was given up because of a full disk
+    private Reply.Failure noRoom; // the reason for that, or null
+    private boolean mustGiveUp;
 
     // Of the current link:
     private boolean registering;
@@ -43,7 +47,9 @@ final class Sequencer {
             } else if (id == 0) {
                 return registering ? null : AppendCall.control(writer.registration());
             } else if (!writer.isNamed()) {
-                return call;
+                return mustGiveUp
+                        ? AppendCall.control(Requests.of("OUTCOME", Long.toString(id), Long.toString(lastGivenUp)))
+                        : call;
             } else if (call.kind == AppendCall.Kind.LAST_APPENDED) {
                 draining = link.isAwaited();
                 if (!draining) {
@@ -66,7 +72,11 @@ final class Sequencer {
     /** The link sends the call that {@link #peek} has returned. */
     void take(AppendCall call) {
         if (call.isControl()) {
-            registering = true;
+            if (call.frame == writer.registration()) {
+                registering = true;
+            } else {
+                mustGiveUp = false;
+            }
             return;
         }
         waiting.poll();
@@ -83,6 +93,23 @@ final class Sequencer {
             }
         }
         call.writerId = id;
+    }
+
+    /**
+     * Gives up an unnamed writer's unused numbers before this call is repeated, so that the repeat gets a final answer:
+     * its index, or SKIPPED. OOM alone is not final, because an unanswered attempt may still find room.
+     */
+    void giveUp(AppendCall refused, Reply.Failure reason) {
+        mustGiveUp = true;
+        if (refused.number > lastGivenUp) {
+            lastGivenUp = nextNumber - 1; // One entry covers the whole pipeline, because the disks are full.
+            noRoom = reason;
+        }
+    }
+
+    /** The error for which a call's number was given up; null if it was not. */
+    Reply.Failure reasonForGivingUp(AppendCall call) {
+        return call.number <= lastGivenUp ? noRoom : null;
     }
 
     void onAccepted(AppendCall call) {
