@@ -229,8 +229,26 @@ final class MemberCapacity {
 
     /** Whether this member's disk is nearly full. */
     boolean isNearlyFull() {
-        return disk.isUsingReserve()
-                || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
+        return disk.isUsingReserve() || disk.freeBytes() < nearlyFullBytes(disk.totalBytes());
+    }
+
+    private static long nearlyFullBytes(final long diskBytes) {
+        return Math.min(NEARLY_FULL_BYTES, diskBytes / NEARLY_FULL_SHARE);
+    }
+
+    /**
+     * How many files a voter must lose to meet {@code retain-free-bytes}, or to keep accepting appends if other files make
+     * that value unreachable. The result is unlimited if the voter has not reported its disk.
+     */
+    long missingFiles(final int voter) {
+        final Capacity member = voter == own.member ? own : reports.of(voter);
+        if (member.state == Capacity.State.UNKNOWN) {
+            return UNLIMITED;
+        }
+        final long wanted = member.freeBytes + log.bytes() >= retainFreeBytes
+                ? retainFreeBytes
+                : Math.max(nearlyFullBytes(member.diskBytes), neededBytes(member, DiskUse.DELIVERIES));
+        return Math.ceilDiv(wanted - member.freeBytes, Math.max(1, fileBytes()));
     }
 
     /** Whether this member's disk is too full for plain entries. */

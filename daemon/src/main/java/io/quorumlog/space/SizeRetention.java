@@ -135,7 +135,7 @@ final class SizeRetention {
         final int overLimit =
                 limits.bytes() > 0 ? capacity.requester(report -> report.overSizeLimitAt, isOverSizeLimit(limits)) : 0;
         if (lowOnSpace != 0) {
-            trimIfNew(raft, step(nowNs), TrimCause.RETAIN_FREE_BYTES, lowOnSpace);
+            trimIfNew(raft, step(capacity.missingFiles(lowOnSpace), nowNs), TrimCause.RETAIN_FREE_BYTES, lowOnSpace);
         } else if (overLimit != 0 && !(hasPlainEntries() && log.mayHaveMessagesOrCopies())) {
             trimOneFile(
                     raft, overLimit); // The member counts the copies too, so they must have no plain entry to displace.
@@ -199,15 +199,15 @@ final class SizeRetention {
     /**
      * The index to which the next trim for {@code retain-free-bytes} goes. A heavy load fills several files before a trim
      * has freed space, so a trim frees as many files as were created since the previous one, and at least one.
+     * It frees no more than are missing, because each long step lets more files pass, and would justify the next one.
      */
-    private long step(final long nowNs) {
+    private long step(final long missingFiles, final long nowNs) {
         final long sinceNs = nowNs - stepNs;
         final int begun = sinceNs < ONE_LOAD_NS ? log.newestFile() - newestFileAtStep : 0;
         stepNs = nowNs;
         newestFileAtStep = log.newestFile();
+        final int files = sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun);
         return log.trimming()
-                .trimIndexToFree(
-                        sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun),
-                        capacity.isAnyNearlyFull() || capacity.isTight());
+                .trimIndexToFree(Math.clamp(missingFiles, 1, files), capacity.isAnyNearlyFull() || capacity.isTight());
     }
 }
