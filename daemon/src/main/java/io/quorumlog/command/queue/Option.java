@@ -70,6 +70,6 @@ enum Option {
     }
 
     boolean mayBeOff() {
-        return this == RATE || this == KEEPLAST || this == UNORDERED;
+        return this == ORDERBY || this == MAXPENDING || this == RATE || this == KEEPLAST || this == UNORDERED;
     }
 }

@@ -47,13 +47,17 @@ final class PolicyMerge {
 
     private void mergeOrder() {
         next.set(ORDERBY, wanted.resolve(ORDERBY, old.get(ORDERBY)));
-        // The limit that ORDERBY implies is nobody's choice, so a declared one replaces it.
+        // The limit that ORDERBY implies is nobody's choice, so a declared one replaces it, and it ends with the order.
         final boolean isImplied = old.has(ORDERBY) && old.number(MAXPENDING) == PolicyOptions.DEFAULT_ORDERED_PENDING;
-        final String oldLimit = isImplied && wanted.has(MAXPENDING) ? null : old.get(MAXPENDING);
+        final String oldLimit =
+                isImplied && (wanted.has(MAXPENDING) || !next.has(ORDERBY)) ? null : old.get(MAXPENDING);
         next.set(MAXPENDING, wanted.resolve(MAXPENDING, oldLimit));
-        // UNORDERED says how a limit counts, so it comes with the first limit.
-        final boolean isFirstLimit = isNewGroup || (next.has(MAXPENDING) && oldLimit == null);
-        next.set(UNORDERED, isFirstLimit ? wanted.value(UNORDERED) : wanted.resolve(UNORDERED, old.get(UNORDERED)));
+        if (old.has(ORDERBY) && next.has(ORDERBY) && !next.has(MAXPENDING)) {
+            next.set(MAXPENDING, PolicyOptions.DEFAULT_ORDERED_PENDING);
+        }
+        // UNORDERED says how a limit counts, so it is added and removed together with the limit.
+        final boolean followsLimit = isNewGroup || next.has(MAXPENDING) == (oldLimit == null);
+        next.set(UNORDERED, followsLimit ? wanted.value(UNORDERED) : wanted.resolve(UNORDERED, old.get(UNORDERED)));
     }
 
     private void checkOrder() {

@@ -27,7 +27,8 @@ public final class QueueCommand implements Handler {
             XQUEUE UPDATE queue [option value ...]
                 Like DECLARE, and also overwrites REDELIVER, BACKOFF, MAXDELIVER and KEEPLAST.
             XQUEUE SET queue [option value ...]
-                Overwrites every given option. RATE, KEEPLAST and UNORDERED accept OFF, and TRIMACKED accepts ON.
+                Overwrites every given option. ORDERBY, MAXPENDING, UNORDERED, RATE and KEEPLAST accept OFF,
+                and TRIMACKED accepts ON.
             The options are GROUP name, REDELIVER ms, BACKOFF ms, MAXDELIVER n, MINDELIVER n, MAXPENDING n, UNORDERED 1,
                 ORDERBY field, RATE n RATE-MS ms, TRIMACKED n, KEEPLAST n, SCHEDULED 1, DELAYSTREAM key, TRACKED 1,
                 JOBS-MAXAGE ms and ONDEAD id|$.

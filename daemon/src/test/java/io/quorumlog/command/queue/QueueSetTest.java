@@ -141,11 +141,34 @@ final class QueueSetTest {
             REDELIVER 5 MAXPENDING 1 UNORDERED    | REDELIVER 6        | REDELIVER 6 MAXPENDING 1 UNORDERED
             REDELIVER 5 MAXPENDING 2 UNORDERED    | MAXPENDING 1       | REDELIVER 5 MAXPENDING 1 UNORDERED
             REDELIVER 5 MAXPENDING 1 UNORDERED    | ORDERBY k UNORDERED OFF | REDELIVER 5 MAXPENDING 1 ORDERBY k
+            REDELIVER 5 ORDERBY k                 | ORDERBY off        | REDELIVER 5
+            REDELIVER 5 MAXPENDING 3 ORDERBY k    | ORDERBY OFF        | REDELIVER 5 MAXPENDING 3
+            REDELIVER 5 ORDERBY k                 | ORDERBY OFF MAXPENDING 2 UNORDERED 1 | REDELIVER 5 MAXPENDING 2 UNORDERED
+            REDELIVER 5 MAXPENDING 3 ORDERBY k    | ORDERBY OFF MAXPENDING OFF | REDELIVER 5
+            REDELIVER 5 MAXPENDING 3 ORDERBY k    | MAXPENDING OFF     | REDELIVER 5 MAXPENDING 10000 ORDERBY k
+            REDELIVER 5 MAXPENDING 2 UNORDERED    | MAXPENDING OFF     | REDELIVER 5
+            REDELIVER 5 MAXPENDING 2 UNORDERED    | MAXPENDING OFF ORDERBY k | REDELIVER 5 ORDERBY k
             """)
     void policyKeepsWhatIsNotNamed(final String stored, final String options, final String expected) {
         given(GROUP, POLICY + stored);
 
         assertRuns(options, POLICY + expected);
+        assertRuns(options);
+    }
+
+    @Test
+    void jobsThatWaitForTheirKeyAreDeliveredOnceTheOrderIsRemoved() {
+        final String read = "XREADGROUP GROUP workers w STREAMS q >";
+        given(GROUP, POLICY + "REDELIVER 60000 ORDERBY k", "XADD q 1 k a; XADD q 2 k a; XADD q 3 k a");
+        assertEquals(1, messages(ask(read)));
+
+        assertRuns("ORDERBY OFF", POLICY + "REDELIVER 60000");
+
+        assertEquals(2, messages(ask(read)));
+    }
+
+    private static int messages(final Reply read) {
+        return elements(elements(elements(read).getFirst()).get(1)).size();
     }
 
     @Test

@@ -99,6 +99,8 @@ final class QueueCreateTest {
             --strict-order ON                      | UNORDERED OFF
             --rate 2/h                             | RATE 2 RATE-MS 3600000
             --rate off --keep-dead off             | RATE OFF KEEPLAST OFF
+            --max-in-flight off --order-by off     | MAXPENDING OFF ORDERBY off
+            --order-by off --max-in-flight 100001  | MAXPENDING 100001 ORDERBY off
             --trim-acked --keep-dead 0             | KEEPLAST 0 TRIMACKED ON
             --trim-acked --keep-ended 50           | TRIMACKED 50
             --delay-stream later --scheduled       | DELAYSTREAM later SCHEDULED 1
@@ -132,7 +134,7 @@ final class QueueCreateTest {
 
     @Test
     void orderLowersTheHighestLimit() {
-        final String expected = "--max-in-flight needs a number from 1 to 100000, not '100001'";
+        final String expected = "--max-in-flight needs off, or a number from 1 to 100000, not '100001'";
 
         assertEquals(
                 new Result(2, "", "client: nothing was sent: " + expected + "\n"),

@@ -69,12 +69,14 @@ final class QueueFlags {
     }
 
     private byte[][] translate(final Session session) {
-        final int mostInFlight = options.has(ORDER_BY) ? MAX_ORDERED_IN_FLIGHT : MAX_NUMBER;
+        final boolean isOrdered =
+                options.value(ORDER_BY).filter(word -> !isOff(word)).isPresent();
+        final int mostInFlight = isOrdered ? MAX_ORDERED_IN_FLIGHT : MAX_NUMBER;
         add(QueueCommand.GROUP, "GROUP", session::payload);
         add(TIMEOUT, "REDELIVER", word -> durationMs(TIMEOUT, word));
         add(BACKOFF, "BACKOFF", word -> durationMs(BACKOFF, word));
         add(ATTEMPTS, "MAXDELIVER", word -> number(ATTEMPTS, word, 1, MAX_NUMBER));
-        add(MAX_IN_FLIGHT, "MAXPENDING", word -> number(MAX_IN_FLIGHT, word, 1, mostInFlight));
+        add(MAX_IN_FLIGHT, "MAXPENDING", word -> isOff(word) ? "OFF" : number(MAX_IN_FLIGHT, word, 1, mostInFlight));
         add(STRICT_ORDER, "UNORDERED", QueueFlags::unordered);
         add(ORDER_BY, "ORDERBY", session::payload);
         options.value(RATE).map(QueueFlags::rate).ifPresent(words::addAll);
@@ -115,7 +117,7 @@ final class QueueFlags {
         final long number = Words.number(Words.text(word));
         if (number < least || number > most) {
             final String range = "a number from " + least + " to " + most;
-            throw wrong(flag, flag.equals(KEEP_DEAD) ? "off, or " + range : range, word);
+            throw wrong(flag, flag.equals(KEEP_DEAD) || flag.equals(MAX_IN_FLIGHT) ? "off, or " + range : range, word);
         }
         return number;
     }
