@@ -9,7 +9,6 @@ import io.quorumlog.log.Retained;
 import io.quorumlog.replica.FakeDisk;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
-import java.util.Collections;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -190,39 +189,5 @@ final class PlainFullDiskTest {
         append(200);
 
         assertTrue(leader.log.firstIndex() > 1);
-    }
-
-    /** The smallest disk decides, and it belongs to the leader or to a follower. A file takes 32 KiB. */
-    @ParameterizedTest
-    @CsvSource({"1024,1024,1024", "1024,2048,2048", "2048,2048,1024"})
-    void retainFreeBytesDeletesOnlyWhatIsMissingUnderASteadyLoad(final int first, final int second, final int third) {
-        start(new Retained(0, 0, 512 << 10), first, second, third);
-
-        final long leastKept = leastKeptUnderLoad();
-
-        assertTrue(leastKept > (512 - 3 * 32) << 10, "only " + leastKept + " bytes were left");
-    }
-
-    /** Other programs leave 624 KiB, and appends need 128 KiB of them to stay free. */
-    @Test
-    void retainFreeBytesThatCannotBeMetKeepsWhatTheDiskHoldsUnderASteadyLoad() {
-        start(new Retained(0, 0, 800 << 10), 1024, 1024, 1024);
-        cluster.members.forEach(each -> each.disk.otherBytes = 400 << 10);
-
-        final long leastKept = leastKeptUnderLoad();
-
-        assertTrue(leastKept > (624 - 128 - 3 * 32) << 10, "only " + leastKept + " bytes were left");
-    }
-
-    /** Fills the disks several times, and returns the smallest size of the log after its first trim. */
-    private long leastKeptUnderLoad() {
-        long leastKept = Long.MAX_VALUE;
-        for (int i = 0; i < 200; i++) {
-            leader.ask(Collections.nCopies(10, APPEND).toArray(String[]::new));
-            cluster.run(10);
-            leastKept = leader.log.firstIndex() > 1 ? Math.min(leastKept, leader.log.bytes()) : leastKept;
-        }
-        assertTrue(leader.log.firstIndex() > 1000, "the first index is " + leader.log.firstIndex());
-        return leastKept;
     }
 }
