@@ -39,11 +39,12 @@ final class DiskAdmission {
             final ReplicaLog log,
             final LogSamples samples,
             final CleaningPolicy cleaning,
+            final Retention retention,
             final MemberCapacity capacity,
             final Consumer<String> warnings,
             final long nowNs) {
         this.log = log;
-        advice = new ReclaimAdvice(log, samples, cleaning, capacity);
+        advice = new ReclaimAdvice(log, samples, cleaning, retention, capacity);
         this.samples = samples;
         this.cleaning = cleaning;
         this.capacity = capacity;

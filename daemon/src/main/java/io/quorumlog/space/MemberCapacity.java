@@ -237,7 +237,7 @@ final class MemberCapacity {
     }
 
     /**
-     * How many files a voter must lose to meet {@code retain-free-bytes}, or to keep accepting appends if other files make
+     * How many of this member's files a voter must lose to meet {@code retain-free-bytes}, or to keep accepting appends if other files make
      * that value unreachable. The result is unlimited if the voter has not reported its disk.
      */
     long missingFiles(final int voter) {
@@ -248,7 +248,7 @@ final class MemberCapacity {
         final long wanted = member.freeBytes + log.bytes() >= retainFreeBytes
                 ? retainFreeBytes
                 : Math.max(nearlyFullBytes(member.diskBytes), neededBytes(member, DiskUse.DELIVERIES));
-        return Math.ceilDiv(wanted - member.freeBytes, Math.max(1, fileBytes()));
+        return Math.ceilDiv(wanted - member.freeBytes, Math.max(1, own.largestFileBytes));
     }
 
     /** Whether this member's disk is too full for plain entries. */
@@ -438,6 +438,15 @@ final class MemberCapacity {
         long least = log.offsets().hasClosedFile() ? own.largestFileBytes : UNLIMITED;
         for (int i = 0; i < known.size(); i++) {
             least = Math.min(least, known.get(i).fileBytes());
+        }
+        return least;
+    }
+
+    /** Like {@link #fileBytes}, but a member that has reported its disk still counts while it is disconnected. */
+    long lastKnownFileBytes() {
+        long least = fileBytes();
+        for (int i = 0; i < reports.size(); i++) {
+            least = reports.at(i).diskBytes > 0 ? Math.min(least, reports.at(i).fileBytes()) : least;
         }
         return least;
     }

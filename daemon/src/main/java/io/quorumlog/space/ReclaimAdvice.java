@@ -15,6 +15,7 @@ final class ReclaimAdvice {
     private final ReplicaLog log;
     private final LogSamples samples;
     private final CleaningPolicy cleaning;
+    private final Retention retention;
     private final MemberCapacity capacity;
     private final DiskWait disk;
 
@@ -26,10 +27,12 @@ final class ReclaimAdvice {
             final ReplicaLog log,
             final LogSamples samples,
             final CleaningPolicy cleaning,
+            final Retention retention,
             final MemberCapacity capacity) {
         this.log = log;
         this.samples = samples;
         this.cleaning = cleaning;
+        this.retention = retention;
         this.capacity = capacity;
         disk = new DiskWait(log.reader().reads());
     }
@@ -69,6 +72,9 @@ final class ReclaimAdvice {
      * carried entries, so none is named if fewer of those would do.
      */
     private String forPlainEntries(final long lackedBytes) {
+        if (retention.isHeldByRuns()) {
+            return retention.holdAdvice();
+        }
         final long wantedBytes = lackedBytes + capacity.fileBytes();
         final long end = log.trimming().firstIndexWithin(log.bytes() - wantedBytes);
         final long freedBytes = log.offsets().near(end) - log.offsets().start();

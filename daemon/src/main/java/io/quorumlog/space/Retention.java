@@ -142,14 +142,20 @@ final class Retention {
         return host.mostGenerous().bytes() > 0 || host.mostGenerous().freeBytes() > 0;
     }
 
-    /** See {@link #limitsCarrying}. */
+    /** See {@link #limitsCarrying}. It must not rise while a small disk is away, whose return would then stop retention. */
     long maxCarriedBytes() {
-        return capacity.fileBytes();
+        return capacity.lastKnownFileBytes();
     }
 
     /** Whether the settings that trim by size wait for a TRIM command, because too much was carried before they were set. */
     boolean isHeldByRuns() {
         return isHeldByRuns;
+    }
+
+    /** Explains {@link #isHeldByRuns}, and how to end it. */
+    String holdAdvice() {
+        return "retention by size has stopped, because it would delete too many carried entries at once; delete the"
+                + " oldest plain entries with TRIM. TRIM " + log.firstIndex() + " deletes all carried entries";
     }
 
     /** Whether this wall-clock time is trusted enough to expire streams. */

@@ -36,6 +36,7 @@ final class RetentionWarnings {
         newState = 2 * newState + (retention.awaitedMember() != 0 ? 1 : 0);
         newState = 2 * newState + (isUnreachable() ? 1 : 0);
         newState = 2 * newState + (retention.isHeldByClock(nowNs) ? 1 : 0);
+        newState = 2 * newState + (retention.isHeldByRuns() ? 1 : 0);
         newState = 2 * newState + (trimmedFiles.waitsForLaterFiles() ? 1 : 0);
         newState = 2 * newState + (trimmedFiles.waitsForStreams(nowNs) ? 1 : 0);
         if (newState != state) {
@@ -70,6 +71,9 @@ final class RetentionWarnings {
         }
         if (retention.isHeldByClock(nowNs)) {
             warnings.add("the wall clock has jumped: retain-ms ignores the jump for one hour. Check the clock");
+        }
+        if (retention.isHeldByRuns()) {
+            warnings.add(retention.holdAdvice());
         }
         if (trimmedFiles.waitsForLaterFiles()) {
             warnings.add("trimmed files stay on disk until later files are trimmed too. With a size limit, they are all"
