@@ -442,11 +442,14 @@ final class MemberCapacity {
         return least;
     }
 
-    /** Like {@link #fileBytes}, but a member that has reported its disk still counts while it is disconnected. */
+    /** Like {@link #fileBytes}, but a voter that has reported its disk to this member still counts while it is disconnected. */
     long lastKnownFileBytes() {
         long least = fileBytes();
         for (int i = 0; i < reports.size(); i++) {
-            least = reports.at(i).diskBytes > 0 ? Math.min(least, reports.at(i).fileBytes()) : least;
+            final Capacity report = reports.at(i);
+            if (report.diskBytes > 0 && directory.members().isVoter(report.member)) {
+                least = Math.min(least, report.fileBytes());
+            }
         }
         return least;
     }

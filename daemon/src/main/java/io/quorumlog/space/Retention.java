@@ -142,7 +142,7 @@ final class Retention {
         return host.mostGenerous().bytes() > 0 || host.mostGenerous().freeBytes() > 0;
     }
 
-    /** See {@link #limitsCarrying}. It must not rise while a small disk is away, whose return would then stop retention. */
+    /** See {@link #limitsCarrying}. A small disk counts while it is away, because its return would otherwise stop retention. */
     long maxCarriedBytes() {
         return capacity.lastKnownFileBytes();
     }

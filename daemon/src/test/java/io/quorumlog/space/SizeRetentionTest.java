@@ -134,4 +134,25 @@ final class SizeRetentionTest {
         assertEquals("", append(600));
         assertTrue(leader.log.bytes() < 1024 << 10, leader.log.bytes() + " bytes are left");
     }
+
+    @Test
+    void learnerWithTooSmallADiskDoesNotStopRetention() {
+        start(new Retained(0, 0, 512 << 10), 4096, 4096, 4096);
+        assertEquals("", append(50));
+        leader.ask("TRIM " + leader.log.lastIndex() + " KEEP");
+        cluster.run(10_000);
+        assertEquals("", append(250));
+        final Member learner = cluster.newNode();
+        learner.retention = leader.retention;
+        learner.disk.size = 1024 << 10;
+        learner.restart();
+
+        leader.ask("ADD 4 peer:4 client:4");
+        cluster.connect(cluster.members);
+        cluster.run(5000);
+
+        final String status = leader.ask("STATUS");
+        assertTrue(status.contains("promotion_blocked=disk,role=learner"), status);
+        assertTrue(status.contains(" kept_for: "), status);
+    }
 }
