@@ -287,8 +287,11 @@ class LogTailTest {
                 assertNull(tail.next(Duration.ofMillis(50)));
             }
             a.fallSilent();
-            append(1, 10);
-            a.trim(5);
+            // Both changes are one step, because a READ that is already waiting would return the untrimmed entries.
+            synchronized (a.log()) {
+                append(1, 10);
+                a.trim(5);
+            }
 
             assertEquals(
                     5,

@@ -472,11 +472,11 @@ public final class FakeNode implements AutoCloseable {
             while (log.size() < Math.max(first.get(), from) && System.nanoTime() < end && !closed) {
                 Thread.sleep(2);
             }
-            long begin = first.get();
-            if (words.contains("ALL") ? Math.max(1, from) < begin : from > 0 && from < begin) {
-                return "-TRIMMED " + begin + " entries below " + begin + " are trimmed\r\n";
-            }
             synchronized (log) {
+                long begin = first.get();
+                if (words.contains("ALL") ? Math.max(1, from) < begin : from > 0 && from < begin) {
+                    return "-TRIMMED " + begin + " entries below " + begin + " are trimmed\r\n";
+                }
                 StringBuilder reply = new StringBuilder();
                 int found = 0;
                 for (int i = (int) Math.max(begin, from); i <= log.size() && found < count; i++) {
