@@ -229,6 +229,18 @@ public final class ScriptedCluster {
         return entries;
     }
 
+    /** Restarts all members with this retention and these disk sizes, and waits until the first member leads. */
+    public void restartWithDisks(final Retained retention, final int... diskKib) {
+        for (final Member each : members) {
+            cutOff(each);
+            each.retention = retention;
+            each.disk.size = 1024L * diskKib[each.id - 1];
+            each.restart();
+        }
+        connect(members);
+        assertEquals(members.getFirst(), awaitAllFollow());
+    }
+
     /** Opens new connections between all of these members. */
     public void connect(final List<Member> group) {
         connect(group, UnaryOperator.identity());

@@ -25,17 +25,6 @@ final class PlainFullDiskTest {
     private final ScriptedCluster cluster = new ScriptedCluster(3);
     private final Member leader = cluster.members.get(0);
 
-    private void start(final Retained retention, final int... diskKib) {
-        for (final Member each : cluster.members) {
-            cluster.cutOff(each);
-            each.retention = retention;
-            each.disk.size = 1024L * diskKib[each.id - 1];
-            each.restart();
-        }
-        cluster.connect(cluster.members);
-        assertEquals(leader, cluster.awaitAllFollow());
-    }
-
     private void append(final int count) {
         for (int i = 0; i < count; i++) {
             find("^(:\\d+)$", leader.ask(APPEND));
@@ -61,7 +50,7 @@ final class PlainFullDiskTest {
     @ParameterizedTest
     @CsvSource({"512,512,512,[123]", "2048,512,540,3"})
     void appendsAreRefusedUntilTheAdvisedTrim(final int first, final int second, final int third, final String full) {
-        start(Retained.ALL, first, second, third);
+        cluster.restartWithDisks(Retained.ALL, first, second, third);
 
         final String error = appendUntilRefused();
 
@@ -79,7 +68,7 @@ final class PlainFullDiskTest {
 
     @Test
     void noTrimIsAdvisedThatWouldFreeTooLittle() {
-        start(Retained.ALL, 2048, 2048, 2048);
+        cluster.restartWithDisks(Retained.ALL, 2048, 2048, 2048);
         append(40);
         cluster.members.forEach(each -> each.disk.fill());
 
@@ -92,7 +81,7 @@ final class PlainFullDiskTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void refusedNumberOfAWriterIsNotOvertaken(final boolean isInTransaction) {
-        start(Retained.ALL, 512, 512, 512);
+        cluster.restartWithDisks(Retained.ALL, 512, 512, 512);
         final String append = leader.register();
         cluster.members.forEach(each -> each.disk.fill());
         cluster.run(100);
@@ -115,7 +104,7 @@ final class PlainFullDiskTest {
 
     @Test
     void repeatOnAFullDiskGetsItsIndex() {
-        start(Retained.ALL, 512, 512, 512);
+        cluster.restartWithDisks(Retained.ALL, 512, 512, 512);
         final String append = leader.register() + "1 a";
         final String index = leader.ask(append);
 
@@ -127,7 +116,7 @@ final class PlainFullDiskTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void leaderThatAloneLacksRoomGivesWayBeforeAnAppendFails(final boolean isFilledByOthers) {
-        start(Retained.ALL, 512, 2048, 2048);
+        cluster.restartWithDisks(Retained.ALL, 512, 2048, 2048);
         if (isFilledByOthers) {
             leader.disk.fill();
         }
@@ -143,7 +132,7 @@ final class PlainFullDiskTest {
 
     @Test
     void followerWithoutSpaceWarnsAndCatchesUpLater() {
-        start(Retained.ALL, 2048, 2048, 2048);
+        cluster.restartWithDisks(Retained.ALL, 2048, 2048, 2048);
         final Member full = cluster.members.get(2);
         full.disk.fill();
         full.disk.otherBytes += FakeDisk.RESERVE_BYTES / 2;
@@ -161,7 +150,7 @@ final class PlainFullDiskTest {
     @ParameterizedTest
     @CsvSource({"480,512", "480,2048", "4096,512"})
     void retainBytesTrimsWhenAppendsStopBelowItsLimit(final int limitKib, final int leaderKib) {
-        start(new Retained(1024L * limitKib, 0, 0), leaderKib, 512, 512);
+        cluster.restartWithDisks(new Retained(1024L * limitKib, 0, 0), leaderKib, 512, 512);
 
         append(300);
 
@@ -172,7 +161,7 @@ final class PlainFullDiskTest {
     @ParameterizedTest
     @ValueSource(ints = {400, 4096})
     void retainBytesDeletesNothingWithinItsLimitForOtherPrograms(final int limitKib) {
-        start(new Retained(1024L * limitKib, 0, 0), 512, 512, 512);
+        cluster.restartWithDisks(new Retained(1024L * limitKib, 0, 0), 512, 512, 512);
         append(150);
         cluster.members.forEach(each -> each.disk.fill());
 
@@ -183,7 +172,7 @@ final class PlainFullDiskTest {
 
     @Test
     void retainFreeBytesThatCannotBeMetTrimsWhenAppendsStop() {
-        start(new Retained(0, 0, 500 << 10), 512, 512, 512);
+        cluster.restartWithDisks(new Retained(0, 0, 500 << 10), 512, 512, 512);
         cluster.members.forEach(each -> each.disk.otherBytes = 200 << 10);
 
         append(200);

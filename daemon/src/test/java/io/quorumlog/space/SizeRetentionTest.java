@@ -25,17 +25,6 @@ final class SizeRetentionTest {
     private final Member leader = cluster.members.get(0);
     private final Member second = cluster.members.get(1);
 
-    private void start(final Retained retention, final int... diskKib) {
-        for (final Member each : cluster.members) {
-            cluster.cutOff(each);
-            each.retention = retention;
-            each.disk.size = 1024L * diskKib[each.id - 1];
-            each.restart();
-        }
-        cluster.connect(cluster.members);
-        assertEquals(leader, cluster.awaitAllFollow());
-    }
-
     /** Returns the first error, or an empty text if all entries were appended. */
     private String append(final int count) {
         for (int i = 0; i < count; i++) {
@@ -63,7 +52,7 @@ final class SizeRetentionTest {
     @ParameterizedTest
     @CsvSource({"1024,1024,1024", "1024,2048,2048", "2048,2048,1024", "4096,1024,4096"})
     void retainFreeBytesDeletesOnlyWhatIsMissing(final int leaderKib, final int secondKib, final int thirdKib) {
-        start(new Retained(0, 0, 512 << 10), leaderKib, secondKib, thirdKib);
+        cluster.restartWithDisks(new Retained(0, 0, 512 << 10), leaderKib, secondKib, thirdKib);
 
         assertKeptUnderLoad(512 - 2 * leaderKib / 32);
     }
@@ -71,7 +60,7 @@ final class SizeRetentionTest {
     /** Other programs leave 624 KiB, and appends need 128 KiB of them to stay free. */
     @Test
     void retainFreeBytesThatCannotBeMetKeepsWhatTheDiskHolds() {
-        start(new Retained(0, 0, 800 << 10), 1024, 1024, 1024);
+        cluster.restartWithDisks(new Retained(0, 0, 800 << 10), 1024, 1024, 1024);
         cluster.members.forEach(each -> each.disk.otherBytes = 400 << 10);
 
         assertKeptUnderLoad(624 - 128 - 2 * 32);
@@ -80,7 +69,7 @@ final class SizeRetentionTest {
     /** The follower lacks 100 KiB, which is four of its own files, but less than one of the leader's. */
     @Test
     void trimForASmallerDiskCountsTheLeadersFiles() {
-        start(new Retained(0, 0, 256 << 10), 4096, 1024, 4096);
+        cluster.restartWithDisks(new Retained(0, 0, 256 << 10), 4096, 1024, 4096);
         // Two files begin after a trim, so that the next one may cover two.
         assertKeptUnderLoad(0);
         second.disk.otherBytes = -(256 << 10);
@@ -96,11 +85,11 @@ final class SizeRetentionTest {
 
     @Test
     void limitThatWaitsForATrimNamesIt() {
-        start(Retained.ALL, 1024, 1024, 1024);
+        cluster.restartWithDisks(Retained.ALL, 1024, 1024, 1024);
         assertEquals("", append(100));
         leader.ask("TRIM " + leader.log.lastIndex() + " KEEP");
         cluster.run(10_000);
-        start(new Retained(600 << 10, 0, 0), 1024, 1024, 1024);
+        cluster.restartWithDisks(new Retained(600 << 10, 0, 0), 1024, 1024, 1024);
 
         final String error = append(1000);
 
@@ -120,7 +109,7 @@ final class SizeRetentionTest {
 
     @Test
     void noMoreIsCarriedWhileTheSmallestDiskIsAway() {
-        start(new Retained(600 << 10, 0, 0), 8192, 1024, 8192);
+        cluster.restartWithDisks(new Retained(600 << 10, 0, 0), 8192, 1024, 8192);
         assertEquals("", append(200));
         cluster.cutOff(second);
         leader.environment.disconnected().add(second.id);
@@ -137,7 +126,7 @@ final class SizeRetentionTest {
 
     @Test
     void learnerWithTooSmallADiskDoesNotStopRetention() {
-        start(new Retained(0, 0, 512 << 10), 4096, 4096, 4096);
+        cluster.restartWithDisks(new Retained(0, 0, 512 << 10), 4096, 4096, 4096);
         assertEquals("", append(50));
         leader.ask("TRIM " + leader.log.lastIndex() + " KEEP");
         cluster.run(10_000);
