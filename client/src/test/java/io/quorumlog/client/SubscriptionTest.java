@@ -129,7 +129,7 @@ class SubscriptionTest {
             node.speakAgain();
 
             await().until(() -> seen.equals(List.of(1L)));
-            assertEquals(2, subscription.position());
+            await().until(() -> subscription.position() == 2);
         }
     }
 }
