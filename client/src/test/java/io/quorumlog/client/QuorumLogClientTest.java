@@ -369,6 +369,7 @@ class QuorumLogClientTest {
         client.append(bytes("x"));
         a.fallSilent();
         CompletableFuture<Long> lost = client.appendAsync(bytes("lost"));
+        await().until(() -> a.received().contains("APPEND lost")); // The silence counts from the sending.
         b.leads();
         TimeUnit.NANOSECONDS.sleep(AppendLink.SILENCE_NS + 100_000_000); // no event to wait for: silence is time
 
