@@ -389,7 +389,9 @@ class LogTailTest {
         a.fallSilent();
         b.fallSilent();
         LogTail tail = client.tail(1);
-        assertNull(tail.next(Duration.ofMillis(100)));
+        do { // A call whose time is up before it begins starts no search.
+            assertNull(tail.next(Duration.ofMillis(100)));
+        } while (a.connections() == 0);
         a.speakAgain();
         await().until(() -> a.connections() == 1);
         await().pollDelay(Duration.ofMillis(200))
