@@ -139,8 +139,10 @@ final class MemberWatch implements Runnable {
             hangUp();
             next = failed(before, nowMs, inWords(e));
         }
-        state = next;
-        cluster.onNews();
+        synchronized (cluster) { // Otherwise a page could see the answer without the members that it lists.
+            state = next;
+            cluster.onNews();
+        }
     }
 
     private static State failed(State before, long nowMs, String problem) {
