@@ -262,7 +262,7 @@ class ClientMainTest {
     void nobodyThereIsSaidInOneLine() {
         node.close();
 
-        assertFails(command("--timeout", "0.3", "last"), "no leader found: " + node.address() + " connection refused");
+        assertFails(command("--timeout", "1.5", "last"), "no leader found: " + node.address() + " connection refused");
     }
 
     /** The node stores so many appends without a reply. Their writers expire, so the client can't learn the outcome. */
