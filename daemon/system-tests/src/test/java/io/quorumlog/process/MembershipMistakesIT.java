@@ -1,6 +1,7 @@
 package io.quorumlog.process;
 
 import static io.quorumlog.process.ProcessCluster.untilTrue;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -10,6 +11,7 @@ import io.quorumlog.codec.record.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,9 +114,22 @@ final class MembershipMistakesIT {
         assertEquals(clusterId, cluster.status(cluster.awaitLeader()).get("cluster_id"));
         // The restored member could still win after they had tried, but it refuses even their pre-votes.
         for (final int id : List.of(1, 2)) {
-            final String output = cluster.node(id).output();
-            assertTrue(output.lastIndexOf("role=candidate") < output.lastIndexOf("start node="), output);
+            final List<String> events = eventsWhileBlank(id);
+            assertTrue(events.stream().noneMatch(text -> text.startsWith("role=candidate")), events::toString);
         }
+    }
+
+    /** Waits until a member has caught up. After that, it rightly campaigns if its leader stalls. */
+    private List<String> eventsWhileBlank(final int id) {
+        final Predicate<String> isEnd = text -> text.startsWith("blank=no");
+        final List<String> events = await("node " + id + " to catch up")
+                .atMost(ProcessCluster.PATIENCE)
+                .until(
+                        () -> MemberEvent.of(cluster, id).stream()
+                                .map(MemberEvent::text)
+                                .toList(),
+                        texts -> texts.stream().anyMatch(isEnd));
+        return events.stream().takeWhile(isEnd.negate()).toList();
     }
 
     /** The member no longer knows the removed nodes' hosts, so it hangs up before it tells them anything. */
