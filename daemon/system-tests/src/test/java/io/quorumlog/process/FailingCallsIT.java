@@ -26,6 +26,7 @@ final class FailingCallsIT {
 
     private static final String LOG_FILES = "19";
     private static final String NO_ROOM = "the log can't grow";
+    private static final String FULL_DISK_WARNING = "\\S+Z WARN .*disk is (full|too full for new entries).*";
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
@@ -164,8 +165,9 @@ final class FailingCallsIT {
     private void endedWithALine(final int id, final String reason) {
         final NodeProcess node = cluster.node(id);
         // Without room, the node first turns to its reserve, and may warn of that before the reserve fails too.
+        // If that takes a second, a leader also warns that it gives way.
         final List<String> lines = node.endLines().stream()
-                .filter(line -> !(reason.startsWith(NO_ROOM) && line.matches("\\S+Z WARN .*disk is full.*")))
+                .filter(line -> !(reason.startsWith(NO_ROOM) && line.matches(FULL_DISK_WARNING)))
                 .toList();
         assertEquals(1, lines.size(), node::output);
         final String place =
