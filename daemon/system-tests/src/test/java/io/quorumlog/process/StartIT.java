@@ -106,11 +106,11 @@ final class StartIT {
     }
 
     /**
-     * As Debian and Ubuntu write the machine's own name. On one machine that is right, and nothing is said. The other
-     * members are only looked up: those with the lower IDs would dial.
+     * As Debian and Ubuntu write the machine's own name. On one machine that is right, and nothing is said. The remote
+     * address is a multicast one, so that no packet leaves this machine when the node dials it.
      */
     @ParameterizedTest
-    @CsvSource({"192.0.2.1, true", "127.0.0.1, false"})
+    @CsvSource({"233.252.0.1, true", "127.0.0.1, false"})
     void aHostThatOtherMachinesCannotReachIsNamed(final String other, final boolean isElsewhere) throws IOException {
         final Path hosts = Files.writeString(directory.resolve("hosts"), other + " node-1\n127.0.1.1 node-2\n");
         addJavaOption("-Djdk.net.hosts.file=" + hosts);
