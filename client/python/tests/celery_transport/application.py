@@ -19,7 +19,7 @@ from scripted_link import ScriptedLink, until
 
 from quorumlog import JobsError
 from quorumlog._values.fields import Command
-from quorumlog.celery._options import warn_once
+from quorumlog.celery._options import _warnings
 
 NO_LEADER = JobsError("NOLEADER the cluster is down")
 FORBIDDEN = JobsError("NOPERM a right is missing")
@@ -89,7 +89,7 @@ class CeleryTest(unittest.TestCase):
         patch("quorumlog._client.jobs.Link", self._new_link).start()
         self.addCleanup(patch.stopall)
         self.addCleanup(pools.reset)
-        warn_once.cache_clear()
+        _warnings.clear()
         self._log = logging.handlers.BufferingHandler(10_000)
         logging.getLogger().addHandler(self._log)
         self.addCleanup(logging.getLogger().removeHandler, self._log)

@@ -1,11 +1,14 @@
 """The prefix and the timeouts."""
 
+import threading
 import time
 from unittest.mock import patch
 
 from application import NO_LEADER, CeleryTest
 from kombu.exceptions import OperationalError
 from scripted_link import until
+
+from quorumlog.celery._options import warn_once
 
 
 class SettingsTest(CeleryTest):
@@ -43,6 +46,17 @@ class SettingsTest(CeleryTest):
         self.options["prefix"] = ""
         self.send_with_settings_for_redis()
         self.assertEqual([], self.warnings())
+
+    def test_a_warning_is_not_repeated_while_another_thread_logs_it(self) -> None:
+        def warn_meanwhile(*arguments: object) -> None:
+            if warning.call_count == 1:
+                other = threading.Thread(target=warn_once, args=["a right is missing"])
+                other.start()
+                other.join()
+
+        with patch("quorumlog.celery._options.log.warning", side_effect=warn_meanwhile) as warning:
+            warn_once("a right is missing")
+        warning.assert_called_once()
 
     def test_a_prefix_must_be_text(self) -> None:
         self.options["prefix"] = 3

@@ -1,6 +1,5 @@
 """Reads the transport's options, and maps Celery's names to those of streams."""
 
-import functools
 from collections.abc import Iterable
 from typing import Any
 
@@ -14,12 +13,18 @@ from ._url import parse_url, refuse_exposed_password
 
 _CONNECTION_OPTIONS = ("servers", "user", "password", "tls_ca", "tls_cert", "tls_key", "timeout")
 _LIMITS = ("rate", "max_in_flight", "order_by")
+_MAX_WARNINGS = 100
+
+_warnings: dict[str, object] = {}  # Each has a token of the call that logs it.
 
 
-@functools.lru_cache(maxsize=100)
 def warn_once(message: str) -> None:
     """A process has many transports, and each of them would repeat the warning."""
-    log.warning("%s", message)
+    if message not in _warnings and len(_warnings) >= _MAX_WARNINGS:
+        _warnings.clear()
+    token = object()
+    if _warnings.setdefault(message, token) is token:  # A lock could stay held in a forked child.
+        log.warning("%s", message)
 
 
 def _warn_of_ignored(setting: str) -> None:
