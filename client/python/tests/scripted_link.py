@@ -13,6 +13,7 @@ from quorumlog import Job, Jobs, JobsError, Middleware, Worker
 from quorumlog._connection.link import Link, checked, require_before
 from quorumlog._connection.settings import Settings
 from quorumlog._values.fields import Command
+from quorumlog._values.log import log
 from quorumlog._worker.ledger import Ledger
 
 FIELDS = {"to": "ada"}
@@ -159,8 +160,19 @@ class ScriptedTest(unittest.TestCase):
             proofs_last = patch.object(Ledger, "may_have_timed_out", lambda ledger, job: False)
             proofs_last.start()
             self.addCleanup(proofs_last.stop)
+        self._ignore_logs_of_earlier_workers()
         self.link = ScriptedLink()
         self.connect()
+
+    def _ignore_logs_of_earlier_workers(self) -> None:
+        """Closing does not wait for these threads, so one can still log the end of an outage."""
+        earlier = [each for each in threading.enumerate() if each.name in ("quorumlog-reporter", "quorumlog-renewer")]
+
+        def is_own(record: object) -> bool:
+            return threading.current_thread() not in earlier
+
+        log.addFilter(is_own)
+        self.addCleanup(log.removeFilter, is_own)
 
     def connect(self, *middleware: Middleware) -> None:
         with patch("quorumlog._client.jobs.Link", return_value=self.link):
