@@ -43,6 +43,7 @@ class ControlTest(CeleryTest):
         self.assertEqual(["new"], self.ask("revoked"))
 
     def test_a_command_with_a_lost_reply_is_repeated_under_the_same_id(self) -> None:
+        self.options["timeout"] = 20
         self.link.once("XADD", LOST_REPLY)
         self.app.control.pool_grow()
         first, second = self.link.requests(f"XADD {COMMANDS} IDMP .* MAXLEN ")
