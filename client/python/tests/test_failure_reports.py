@@ -139,11 +139,12 @@ class CheckpointTest(HistoryTest):
     def test_hung_handler_leaves_its_stack_and_progress(self) -> None:
         def handler(job: Job) -> None:
             job.set_progress(1)
+            job._time_limit = 0
             self.link.wait_for("XNACK")
 
         no_loop = patch.object(ProgressReporter, "step", lambda reporter: time.sleep(0.01))
         with no_loop, patch("quorumlog._worker.ledger._STOP_TIME", 0):
-            requests = self.run_job(handler, time_limit=0.01)
+            requests = self.run_job(handler, time_limit=3600)
         self.assertRegex(
             "; ".join(requests), "XJOBPROGRESS mail workers c1 1-0 1; XNACK .* STACK TimeoutError ATTEMPTS 5"
         )
