@@ -142,11 +142,15 @@ class HungTest(StubbornTest):
         with self.assertLogs("quorumlog", "ERROR"):
             # On a busy machine, a delivery can fail before the worker has learned its number.
             while not self.link.requests("XACK mail:dead on-dead:workers 1-0"):
-                self.assertLess(len(self.link.requests(REPORTS)), 8)
-                self.deliver_letter()
-                self.link.wait_for_more(REPORTS, 1)
+                self.deliver_letter_again()
             self.jobs.close()
         self.assertEqual(1, len(self.runs))
+
+    def deliver_letter_again(self) -> None:
+        count = len(self.link.requests(REPORTS))
+        self.assertLess(count, 8)
+        self.deliver_letter()
+        until(lambda: len(self.link.requests(REPORTS)) > count)
 
 
 class ClosedTest(StubbornTest):
