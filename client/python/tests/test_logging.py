@@ -45,6 +45,16 @@ class LoggingTest(ScriptedTest):
         self.assertEqual(2, logs.output[0].count(ESCAPED))
         self.assertIn("in handler\n", logs.output[0])
 
+    def test_credentials_reach_neither_the_cluster_nor_any_formatter(self) -> None:
+        error = ValueError("for 'https://ann:s3cret@api.test'\nFor more")
+        error.__context__ = OSError("/v1?key=s3cret")
+        with self.assertLogs("quorumlog") as logs:
+            [report] = self.reports_of(raising(error))
+        self.assertNotIn("s3cret", report + logs.output[0])
+        self.assertEqual(2, logs.output[0].count(r"for 'https://ann:***@api.test'\nFor more"))
+        self.assertIn("OSError: /v1?key=***", logs.output[0])
+        self.assertIsNone(logs.records[0].exc_info)
+
 
 class EscapeTest(unittest.TestCase):
     def logged(self, error: BaseException) -> str:
@@ -54,8 +64,10 @@ class EscapeTest(unittest.TestCase):
 
     def test_shared_cases(self) -> None:
         for line in lines("texts.txt"):
-            call, *codes, _, answer = line.split()
-            for code in codes if call == "escape" else ():
+            if not line.startswith("escape "):
+                continue
+            _, *codes, _, answer = line.split()
+            for code in codes:
                 character = chr(int(code, 16))
                 expected = {"code": rf"\u{code}", "same": character}.get(answer, answer)
                 self.assertEqual(f"a{expected}b{expected}", escape(f"a{character}b{character}"), line)

@@ -42,6 +42,22 @@ class ReasonTest(unittest.TestCase):
                 text, expected = map(repeated, line.removeprefix("cut ").split(" -> "))
                 self.assertEqual(expected.encode(), reason_of(Reject(text)), line)
 
+    def test_credentials_in_urls_are_masked(self) -> None:
+        for line in lines("texts.txt"):
+            if line.startswith("mask "):
+                text, answer = line.removeprefix("mask ").split(" -> ")
+                expected = text if answer == "same" else answer
+                self.assertEqual(expected.encode(), reason_of(Reject(text)))
+                wrapped = reason_of(caused(ValueError(), OSError(text)))
+                self.assertEqual(f"ValueError; caused by OSError: {expected}".encode(), wrapped)
+
+    def test_huge_message_is_masked_before_it_is_cut(self) -> None:
+        for line in lines("texts.txt"):
+            if line.startswith("flood "):
+                flood = line.removeprefix("flood ") * 200_000
+                text = f"x://ann:{'s3cret' * 200}@host ://{flood} ://a:{flood} ?{flood} ?a={flood}"
+                self.assertRegex(reason_of(OSError(text)), rb"^OSError: x://ann:\*\*\*@host ")
+
     def test_mark_ends_a_reason_that_has_grown_beyond_the_limit(self) -> None:
         report = failure(Job.of({}), ValueError("a" * 1000), "time-limit")[1]
         assert report

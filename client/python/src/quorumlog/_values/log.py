@@ -8,6 +8,8 @@ import re
 from contextlib import suppress
 from traceback import TracebackException
 
+from .credentials import mask_credentials
+
 # Control characters, the separators of lines and paragraphs, and the controls of bidirectional text.
 _CONTROLS = re.compile(r"[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]")
 _SHORT_ESCAPES = {"\n": r"\n", "\r": r"\r", "\t": r"\t"}
@@ -24,15 +26,19 @@ def _escape_record(record: logging.LogRecord) -> bool:
         if _CONTROLS.search(message):
             record.msg, record.args = escape(message), ()
         if record.exc_info and record.exc_info[1] is not None:
-            record.exc_text = _escaped_traceback(record.exc_info[1])
+            _escape_traceback(record, record.exc_info[1])
     return True
 
 
-def _escaped_traceback(error: BaseException) -> str | None:
-    """Returns None if the usual traceback is safe."""
+def _escape_traceback(record: logging.LogRecord, error: BaseException) -> None:
+    """A record loses an error that has credentials, because many formatters prefer the error to the prepared text."""
     top = TracebackException.from_exception(error, lookup_lines=False)
-    changes = [_escape_message(each) for each in _with_causes(top)]
-    return "".join(top.format()).removesuffix("\n") if any(changes) else None
+    parts = _with_causes(top)
+    messages = "".join(line for part in parts for line in part.format_exception_only())
+    if mask_credentials(messages) != messages:
+        record.exc_info = None
+    changes = [_escape_message(part) for part in parts]
+    record.exc_text = "".join(top.format()).removesuffix("\n") if any(changes) else None
 
 
 def _with_causes(top: TracebackException) -> list[TracebackException]:
@@ -46,7 +52,7 @@ def _with_causes(top: TracebackException) -> list[TracebackException]:
 def _escape_message(part: TracebackException) -> bool:
     """Returns whether it has changed anything. Further lines, such as an error's notes, are indented."""
     usual = list(part.format_exception_only())
-    escaped = ["\n  ".join(escape(line.removesuffix("\n")) for line in usual) + "\n"]
+    escaped = ["\n  ".join(escape(mask_credentials(line.removesuffix("\n"))) for line in usual) + "\n"]
     vars(part)["format_exception_only"] = lambda **options: escaped
     return escaped != usual
 

@@ -3,6 +3,7 @@
 from contextlib import suppress
 from itertools import islice
 
+from .credentials import mask_credentials
 from .errors import Reject, Retry
 
 MAX_BYTES = 1024  # The server keeps no more.
@@ -65,6 +66,6 @@ def _summary(error: BaseException) -> str:
 
 def _message(error: BaseException) -> str:
     try:
-        return cut(str(error))
+        return cut(mask_credentials(str(error)))
     except Exception:
         return ""
