@@ -27,13 +27,14 @@ tenant = ContextVar("tenant", default="none")
 
 
 def ignore_cancellation(job: Job) -> None:
-    job.canceled.wait()
+    until(lambda: job._cancellation.is_requested)
 
 
 class OutcomeTest(ScriptedTest):
     def test_outcome_is_lost_only_if_the_first_transmission_had_no_effect(self) -> None:
         for own, handler in HANDLERS.items():
-            for replies, expected in (([1], own), ([0], "lost"), ([OUTAGE, 0], "lost"), ([LOST_REPLY, 0], own)):
+            unsure = "unknown" if own == "done" else own
+            for replies, expected in (([1], own), ([0], "lost"), ([OUTAGE, 0], "lost"), ([LOST_REPLY, 0], unsure)):
                 with self.subTest(f"{own} {replies}"):
                     self.setUp()
                     for reply in reversed(replies):
@@ -97,12 +98,23 @@ class OutcomeTest(ScriptedTest):
             self.link.wait_for("XCLAIM")
         self.assertEqual(["postponed"], self.outcomes)
 
+    def test_job_is_not_done_if_the_worker_closes_in_an_outage(self) -> None:
+        self.link.always("XACK", OUTAGE)
+        self.link.deliver("1-0")
+        with (
+            patch.multiple("quorumlog._worker.worker", CLOSING_END=0, _STOP_AT_CLOSING=0),
+            patch("quorumlog._worker.receiver.LAST_RESULTS", 20),
+            self.worker().start(HANDLERS["done"]),
+        ):
+            self.link.wait_for("XACK")
+        self.assertEqual(["unknown"], self.outcomes)
+
     def test_follow_ups_that_are_unconfirmed_when_closing_ends_get_a_warning_and_one_result(self) -> None:
         # These are the first replies. Each further transaction stays in flight, unless a lazy declaration holds it up.
         cases: dict[str, tuple[list[object], str]] = {
-            "in flight": ([], "done"),
-            "in flight after waiting for room": ([FULL], "done"),
-            "not sent after a lost reply": ([LOST_REPLY], "done"),
+            "in flight": ([], "unknown"),
+            "in flight after waiting for room": ([FULL], "unknown"),
+            "not sent after a lost reply": ([LOST_REPLY], "unknown"),
             "not sent after a refusal": ([OUTAGE], "lost"),
         }
         for name, (replies, outcome) in cases.items():

@@ -121,7 +121,7 @@ class CheckpointTest(HistoryTest):
             may_continue.wait()
 
         def handler(job: Job) -> None:
-            job.canceled.wait()  # The worker still reports such a run after closing.
+            until(lambda: job._cancellation.is_requested)  # The worker still reports such a run after closing.
             job.follow_up("mail", FIELDS)
 
         self.link.always("MULTI", JobsError("NOPERM no"))

@@ -204,10 +204,10 @@ class ClosedTest(StubbornTest):
         self.may_end.set()
         self.link.wait_for("MULTI")
         self.jobs.close()
-        self.assertEqual(["done"], self.outcomes)
+        self.assertEqual(["unknown"], self.outcomes)
         self.link.always("MULTI", [1, "2-0"])
         self.assert_ends(worker)
-        self.assertEqual(["done"], self.outcomes)
+        self.assertEqual(["unknown"], self.outcomes)
 
     def test_throw_gives_the_job_back(self) -> None:
         self.then = lambda job: 1 / 0

@@ -129,9 +129,8 @@ class MiddlewareTest(ScriptedTest):
         self.assertRegex(self.reports_of(handler)[0], "FAIL REASON .*before the handler ended")
         self.assertEqual([[]], early_reports)
 
-    def test_swallowed_error_finishes_a_job_but_no_send(self) -> None:
+    def test_swallowed_error_still_fails_a_send(self) -> None:
         self.connect(Around(swallow))
-        self.assertEqual(["XACK mail workers 1-0"], self.reports_of(raising(ValueError())))
         self.link.always("XADD", JobsError("NOPERM"))
         self.assertRaises(SendError, self.mail.send, FIELDS)
 
@@ -149,15 +148,6 @@ class MiddlewareTest(ScriptedTest):
         self.connect(Around(swallow), Around(postpone))
         self.reports_of(raising(Reject("no")))
         self.assertEqual(["postponed"], self.outcomes)
-
-    def test_later_error_can_be_swallowed_if_the_handler_has_recovered_from_a_failed_json(self) -> None:
-        def handler(job: Job) -> None:
-            self.assertRaises(KeyError, job.json)
-            raise OSError("a later error")
-
-        self.connect(Around(swallow))
-        self.reports_of(handler)
-        self.assertEqual(["done"], self.outcomes)
 
     def test_job_that_reaches_no_handler_fails_even_if_that_is_swallowed(self) -> None:
         def wrapping(job: Job) -> None:

@@ -22,6 +22,7 @@ from ._tracked.history import FailedAttempt
 from ._tracked.job_handle import JobHandle, JobStatus
 from ._tracked.job_record import JobState
 from ._tracked.submission import Submission
+from ._values.cancellation import CancelReason
 from ._values.errors import ErrorKind
 from ._values.fields import as_json
 from ._values.job import DeadJob, Job, JobResult, ScheduledJob
@@ -32,6 +33,7 @@ from ._worker.worker import Worker
 
 __all__ = [
     "BulkResult",
+    "CancelReason",
     "Canceled",
     "DeadJob",
     "Death",

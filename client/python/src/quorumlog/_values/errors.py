@@ -98,8 +98,11 @@ class Reject(Exception):
     """Makes the job a dead letter at once. The message is the reason."""
 
 
-class Canceled(Exception):
-    """Ends a handler whose run is canceled; see `Job.sleep`."""
+class Canceled(BaseException):
+    """Ends a handler whose run is canceled, for the reason in `Job.cancel_reason`.
+
+    Like asyncio's CancelledError, it passes `except Exception`, because it is no failure of the handler's work.
+    """
 
 
 def _code_of(message: str) -> str:

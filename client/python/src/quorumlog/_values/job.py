@@ -14,6 +14,7 @@ from typing import Any, Literal, Protocol
 
 from .._death import Death
 from .._retry_policy import RetryPolicy
+from .cancellation import CancellationEvent, CancelReason
 from .errors import Canceled
 from .fields import KEY, TIME, TYPE, Duration, Fields, NewJob, encode, seconds, time_text
 from .follow_ups import FollowUps
@@ -21,7 +22,7 @@ from .job_output import JobOutput, encode_json
 from .own_thread import in_own_thread
 from .reasons import is_caused_by
 
-Outcome = Literal["done", "failed", "postponed", "rejected", "lost"]
+Outcome = Literal["done", "failed", "postponed", "rejected", "lost", "unknown"]
 Handler = Callable[["Job"], object]
 
 
@@ -51,21 +52,12 @@ def check_handler(handler: object) -> None:
         raise TypeError("a handler must not be a generator, because calling one runs nothing; remove its yield")
 
 
-class _CancellationEvent(threading.Event):
-    listener: Callable[[], None] | None = None
-
-    def set(self) -> None:
-        super().set()
-        listener = self.listener
-        if listener is not None:
-            listener()
-
-
 class Job:
     """One run of a job.
 
     `fields` has its fields as bytes, and `key` its key from schedule or submit. `canceled` is set when the handler
-    should stop, because it has lost the job or can't renew it, or its time limit or the grace period is over.
+    should stop, and `cancel_reason` says why. A handler that has seen either, or has caught its cancellation, has not
+    finished its job even if it returns.
     """
 
     # For a test, these have what was last passed to `set_result` and `set_progress`.
@@ -74,6 +66,7 @@ class Job:
 
     death: Death | None = None  # Only a job in on_dead has it.
 
+    _has_returned_early = False  # Whether its handler has noticed its cancellation, and returned.
     _last_progress: Callable[[], object] | None = None  # The run of a tracked job sets this.
 
     # The dispatcher sets these.
@@ -91,7 +84,7 @@ class Job:
         self.key = stored[KEY].decode(errors="replace") if KEY in stored else None
         self.id = job_id if serial is None else f"{serial}:{self.key}"
         self._output = None if serial is None else JobOutput(repr(self))
-        self._cancellation = _CancellationEvent()
+        self._cancellation = CancellationEvent()
         self.canceled: threading.Event = self._cancellation
         self._time = stored.get(TIME, b"").decode(errors="replace")
         self._attempt = attempt
@@ -165,6 +158,15 @@ class Job:
     def _is_unreadable(self, error: BaseException) -> bool:
         """Whether the attempt has failed because the job's type or payload does not fit this worker."""
         return self._is_unhandled or (self._json_error is not None and is_caused_by(error, self._json_error))
+
+    @property
+    def cancel_reason(self) -> CancelReason | None:
+        """Why the handler should stop, or None.
+
+        The worker is `closing`, the `time-limit` is over, the job is `lost` because it was canceled or taken over, or
+        it has `expired` because the worker could not renew it.
+        """
+        return self._cancellation.notice()
 
     def sleep(self, duration: Duration = 0) -> None:
         """Waits, and raises Canceled once the run is canceled. A long handler should call this now and then."""
@@ -253,7 +255,11 @@ class DeadJob(Job):
 
 @dataclass(frozen=True)
 class JobResult:
-    """How a run has ended, and how many seconds its handler took. For a lost job, no report had any effect."""
+    """How a run has ended, and how many seconds its handler took.
+
+    For a lost job, no report had any effect. The outcome is unknown if the handler has done its work, but the cluster
+    has not confirmed that, so the job may run again.
+    """
 
     job: Job
     outcome: Outcome

@@ -1,6 +1,5 @@
 """Wraps sending and running in the application's middleware."""
 
-import asyncio
 import inspect
 import threading
 from collections.abc import Callable, Sequence
@@ -9,7 +8,6 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Generic, TypeVar
 
-from .errors import Postpone, Reject, Retry
 from .fields import Fields, Value, encode
 from .job import Handler, Job
 
@@ -45,10 +43,7 @@ class Middleware:
         call_next()
 
     def run(self, job: Job, call_next: Callable[[], None]) -> None:
-        """Wraps a handler. If this catches its error and returns, the job is done.
-
-        That excludes Retry, Postpone and Reject, a canceled run, an unknown type and an undecodable payload.
-        """
+        """Wraps a handler. If `call_next` raises, the attempt ends with that error, unless this raises another one."""
         call_next()
 
     def _prepare_job_thread(self) -> None:
@@ -91,11 +86,25 @@ class Chain:
             return
         job._chain = self
         call = _WrappedCall("the handler", lambda: handler(job))
-        call.run([partial(each.run, job) for each in self._middleware])
-        if call.error is None:
-            return
-        if job.canceled.is_set() or job._is_unreadable(call.error):
+        call.run([partial(_keeping_error, partial(each.run, job)) for each in self._middleware])
+        if call.error is not None:  # A layer has returned while its own thread was still passing the error on.
             raise call.error
+
+
+def _keeping_error(layer: Callable[[Callable[[], None]], None], inner: Callable[[], None]) -> None:
+    """Raises an error that the layer has swallowed, so that the outer layers see the failure too."""
+    errors: list[BaseException] = []
+
+    def call_next() -> None:
+        try:
+            inner()
+        except BaseException as error:
+            errors.append(error)
+            raise
+
+    layer(call_next)
+    if errors:
+        raise errors[0]
 
 
 class _WrappedCall(Generic[T]):
@@ -105,7 +114,6 @@ class _WrappedCall(Generic[T]):
 
     def __init__(self, subject: str, action: Callable[[], T]) -> None:
         self.error: BaseException | None = None
-        self._outcome: BaseException | None = None  # The latest error that middleware may replace, but not swallow.
         self._subject = subject
         self._action = action
         self._permit = threading.Lock()  # The action takes it, or else the end of the middleware does.
@@ -114,7 +122,7 @@ class _WrappedCall(Generic[T]):
     def run(self, layers: Sequence[Callable[[Callable[[], None]], None]]) -> None:
         call_next: Callable[[], None] = self._run_action
         for layer in reversed(layers):
-            call_next = partial(layer, partial(self._note_outcome, call_next))
+            call_next = partial(layer, call_next)
         try:
             call_next()
         finally:
@@ -122,19 +130,10 @@ class _WrappedCall(Generic[T]):
             has_started = not self._permit.acquire(blocking=False)
             if has_started:
                 self._ended.wait()
-        if self._outcome is not None:
-            raise self._outcome
         if not has_started:
             raise RuntimeError(f"middleware has returned without calling {self._subject}; it must call call_next")
         if not had_ended:
             raise RuntimeError(f"middleware has returned before {self._subject} ended; it must wait for call_next")
-
-    def _note_outcome(self, call_next: Callable[[], None]) -> None:
-        try:
-            call_next()
-        except (Postpone, Reject, Retry, asyncio.CancelledError) as outcome:
-            self._outcome = outcome
-            raise
 
     def _run_action(self) -> None:
         if not self._permit.acquire(blocking=False):

@@ -26,6 +26,13 @@ _FATES: dict[Outcome, str] = {
 }
 
 
+def _confirmed(own: Outcome, answer: Answer | None) -> Outcome:
+    """A job is done only if the cluster says so. A failure is the handler's even without an answer."""
+    if answer == "lost":
+        return "lost"
+    return "unknown" if own == "done" and answer != "confirmed" else own
+
+
 def is_failure(outcome: Outcome) -> bool:
     return outcome in ("failed", "rejected")
 
@@ -76,7 +83,7 @@ class Announcement:
         self.confirmation.wait(condition)
 
     def make(self, answer: Answer | None) -> None:
-        result = replace(self._result, outcome="lost") if answer == "lost" else self._result
+        result = replace(self._result, outcome=_confirmed(self._result.outcome, answer))
         if self._logs_failure:
             self._guarded(self._log_failure)
         if self._logs_fate:

@@ -34,7 +34,7 @@ class DeadJobRun(JobRun):
             self._call = self.job.attempt()
         if self._call > MAX_CALLS:
             raise Reject(f"{MAX_CALLS} calls have failed or crashed")
-        if self._call == 0 or self.job.canceled.is_set():
+        if self._call == 0 or self.job._cancellation.is_requested:
             raise Postpone(_PAUSE)
         super()._dispatch(dispatcher)
 

@@ -58,18 +58,30 @@ class HandlerCaller:
         self._on_loop_closed = on_loop_closed
 
     def call(self, job: Job) -> object:
-        """Returns the handler's result once it has ended, which includes its cleanup after a cancellation."""
+        """Returns the handler's result once it has ended, and raises if it has returned without doing its work.
+
+        This runs inside the middleware, which therefore sees such a return as an error, and can roll back.
+        """
         job._handler_pid = os.getpid()
         returned = self._handler(job)
-        if returned is None or not inspect.isawaitable(returned):
-            return returned
+        if returned is not None and inspect.isawaitable(returned):
+            returned = self._await(job, returned)
+        if inspect.isgenerator(returned) or inspect.isasyncgen(returned):
+            raise TypeError("the handler has returned a generator, whose body has not run; remove its yield")
+        if job._cancellation.is_noticed:
+            job._has_returned_early = True
+            raise Canceled(f"the handler of {job} has noticed its cancellation, and returned")
+        return returned
+
+    def _await(self, job: Job, returned: Awaitable[object]) -> object:
+        """It also waits for the cleanup after a cancellation."""
         if callers_loop := _callers_loops_by_pid.get(os.getpid()):
             task = callers_loop.run(job, returned)
         elif not (task := _HandlerTask(job, returned, self._loop or _shared_loop())).run():
             self._on_loop_closed()
-            job.canceled.set()
+            job._cancellation.request("closing")
             raise Postpone(0)
-        if isinstance(task.error, asyncio.CancelledError) and job.canceled.is_set():
+        if isinstance(task.error, asyncio.CancelledError) and job._cancellation.is_requested:
             raise Canceled(f"{job} is canceled") from task.error
         if task.error is not None:
             raise task.error
@@ -104,7 +116,7 @@ class _HandlerTask:
     async def _await_handler(self) -> None:
         self._cancelable = asyncio.current_task()
         self._job._cancellation.listener = self._request_cancellation
-        if self._job.canceled.is_set():
+        if self._job._cancellation.is_requested:
             self._request_cancellation()
         try:
             while inspect.isawaitable(self.result):  # An async wrapper may return its handler's coroutine.
@@ -120,6 +132,7 @@ class _HandlerTask:
     def _cancel(self) -> None:
         """Cancels only once, because a second time would interrupt the handler's cleanup."""
         if self._cancelable is not None:
+            self._job._cancellation.notice()  # The handler is at an await, which now raises.
             self._cancelable.cancel()
             self._cancelable = None
 

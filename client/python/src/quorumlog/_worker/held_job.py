@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
+from .._values.cancellation import CancelReason
 from .._values.fields import KEY, Command
 from .._values.job import Job
 from .confirmation import Confirmation
@@ -12,14 +13,13 @@ from .report import Report
 
 State = Literal["waiting", "ready", "running", "canceled", "hung", "finishing", "deferred", "reporting", "removed"]
 Ownership = Literal["owned", "redelivered", "lost"]
-Cancellation = Literal["lost", "expired", "time-limit", "closing"]
 
 IN_HANDLER: frozenset[State] = frozenset(["running", "canceled", "hung"])
 ACTIVE: frozenset[State] = frozenset([*IN_HANDLER, "finishing"])
 UNSTARTED: frozenset[State] = frozenset(["waiting", "ready"])
 WITH_SLOT: frozenset[State] = ACTIVE | UNSTARTED
 
-EXPLANATIONS: dict[Cancellation, str] = {
+EXPLANATIONS: dict[CancelReason, str] = {
     "lost": "this worker has lost the job",
     "expired": "the job could not be renewed within its timeout",
     "time-limit": "its time limit is over",
@@ -58,7 +58,7 @@ class HeldJob:
     run: Job = field(init=False)
     started: float = 0
     attempt: int = 0  # The renewer sets this, if the queue has a limit or the handler hangs.
-    cancellation: Cancellation | None = None
+    cancellation: CancelReason | None = None
     hung_at: float = 0  # When the handler began to hang, or the job was delivered again after that.
     is_overdue: bool = False  # Whether the worker has failed the run while its handler hung.
     announce_unconfirmed: Callable[[], None] | None = None  # It is set while the run's follow-ups are unconfirmed.

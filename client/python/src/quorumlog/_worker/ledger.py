@@ -9,6 +9,7 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Iterable
 
 from .._connection.link import T
+from .._values.cancellation import CancelReason
 from .._values.job import Job
 from .._values.log import log
 from .confirmation import Confirmation
@@ -17,7 +18,6 @@ from .held_job import (
     IN_HANDLER,
     UNSTARTED,
     WITH_SLOT,
-    Cancellation,
     HeldJob,
     Moment,
     PendingReport,
@@ -237,7 +237,7 @@ class Ledger:
         job.run = self._starter(job)
         job.state = "running"
 
-    def leave_handler(self, job: HeldJob) -> Cancellation | None:
+    def leave_handler(self, job: HeldJob) -> CancelReason | None:
         """Returns why the run was canceled."""
         with self._changed:
             job.state = "finishing"
@@ -297,14 +297,14 @@ class Ledger:
     def are_all_announced(self) -> bool:
         return not self._confirmations
 
-    def _cancel(self, job: HeldJob, cause: Cancellation) -> None:
+    def _cancel(self, job: HeldJob, cause: CancelReason) -> None:
         """The first cause stays, unless the job is lost, because its failure must then not be reported."""
         if job.state == "running":
             job.state = "canceled"
         elif job.state not in IN_HANDLER or job.is_overdue or cause != "lost":
             return
         job.cancellation = cause
-        job.run.canceled.set()
+        job.run._cancellation.request(cause)
         log.warning("the handler of %s is canceled, because %s", job, EXPLANATIONS[cause])
 
     def enforce_time_limits(self) -> None:

@@ -3,20 +3,20 @@
 from functools import partial
 
 from .._retry_policy import LONGEST_DELAY, RetryPolicy
+from .._values.cancellation import CancelReason
 from .._values.errors import Postpone, Reject, Retry
 from .._values.fields import millis
 from .._values.job import Job, Outcome
 from .._values.log import log
 from .._values.reasons import describe, with_details
 from .._values.stacks import stack_of
-from .held_job import Cancellation
 from .report import RELEASE, Report
 
 _TIME_LIMIT_PREFIX = "the time limit is over: "
 HUNG_REASON = _TIME_LIMIT_PREFIX + "the handler has not stopped"
 
 
-def failure(job: Job, error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report | None]:
+def failure(job: Job, error: BaseException, cancellation: CancelReason | None) -> tuple[Outcome, Report | None]:
     if cancellation == "lost":
         return "lost", None
     outcome, report = _without_policy(error, cancellation)
@@ -43,7 +43,7 @@ def _as_final(report: Report) -> Report:
     return report._replace(kind="reject", delay_ms=None)
 
 
-def _without_policy(error: BaseException, cancellation: Cancellation | None) -> tuple[Outcome, Report]:
+def _without_policy(error: BaseException, cancellation: CancelReason | None) -> tuple[Outcome, Report]:
     if isinstance(error, Postpone):
         return "postponed", Report("release", _delay_ms(error))
     if isinstance(error, Retry):

@@ -8,6 +8,7 @@ from functools import partial
 
 from .._connection.link import back_off, despite_closing
 from .._tracked.cluster_store import ClusterStore
+from .._values.cancellation import CancelReason
 from .._values.errors import JobsError, has_code, is_retriable
 from .._values.fields import KEY
 from .._values.job import Job, JobResult, Outcome
@@ -17,7 +18,7 @@ from .._values.reference import Reference
 from .announcement import Announcement, Listener, is_failure
 from .confirmation import Answer
 from .dispatcher import Dispatcher
-from .held_job import Cancellation, HeldJob, parse_attempt
+from .held_job import HeldJob, parse_attempt
 from .outcome import HUNG_REASON, failure, hang
 from .receiver import Receiver
 from .report import COMPLETE, FAIL, RELEASE, Report
@@ -39,7 +40,7 @@ class JobRun:
         self._error: BaseException | None = None
         self._report: Report | None = FAIL  # This stays if the process runs out of memory.
         self._completion = COMPLETE
-        self._cancellation: Cancellation | None = None
+        self._cancellation: CancelReason | None = None
         self._is_overdue = False  # Whether the handler has ended after the worker had failed its job.
         self._duration = 0.0
         self._may_be_stored = False  # Whether a transaction with its follow-ups is in flight, or was not refused.
@@ -157,7 +158,7 @@ class JobRun:
     def _on_decided(self, report: Report, error: BaseException) -> None:
         """Hears that the worker sends this report."""
 
-    def _fail(self, error: BaseException, cancellation: Cancellation | None) -> None:
+    def _fail(self, error: BaseException, cancellation: CancelReason | None) -> None:
         self._error = error
         self._outcome, self._report = failure(self.job, error, "lost" if self._is_overdue else cancellation)
 

@@ -11,7 +11,7 @@ from .._client.jobs import Jobs
 from .._client.queue import Queue
 from .._connection.link import Link
 from .._setup.options import Options
-from .._values.errors import ErrorKind, JobsError
+from .._values.errors import Canceled, ErrorKind, JobsError
 from .._values.fields import Command, Duration, time_text
 from .._values.job import Handler, Job, check_handler
 from .._values.middleware import Middleware
@@ -145,7 +145,8 @@ class FakeJobs(Jobs):
             copy_context().run(self._chain.run, job, handler)
         except BaseException as error:
             self._recorder.fail(job, error)
-            raise
+            if not (job._has_returned_early and isinstance(error, Canceled)):  # The handler has not raised that one.
+                raise
         else:
             self._recorder.finish(job)
         finally:

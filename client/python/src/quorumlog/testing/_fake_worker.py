@@ -10,9 +10,10 @@ from contextvars import copy_context
 from dataclasses import dataclass, replace
 
 from .._client.queue import Queue
+from .._values.cancellation import CancelReason
+from .._values.errors import Canceled
 from .._values.job import DeadJob, Job, JobResult, Outcome
 from .._worker.dead_letter_groups import MAX_CALLS
-from .._worker.held_job import Cancellation
 from .._worker.outcome import failure
 from .._worker.report import Report
 from .._worker.worker import Worker
@@ -35,6 +36,14 @@ class RecordedAttempt:
     error: BaseException | None
     delay: float | None
     time_limit: float | None
+
+
+def _ends_test(error: BaseException) -> bool:
+    """Ctrl-C and pytest.fail do, also as members of a task group's error."""
+    if isinstance(error, Exception | SystemExit | Canceled | asyncio.CancelledError):
+        return False
+    members = getattr(error, "exceptions", None)
+    return members is None or any(_ends_test(member) for member in members)
 
 
 class FakeWorker(Worker):
@@ -117,11 +126,13 @@ class FakeWorker(Worker):
 
     def _call(self, job: Job) -> BaseException | None:
         if self._recorder.take_planned_timeout():
-            job.canceled.set()
+            job._cancellation.request("time-limit")
         self._jobs_by_queue[job.queue] += 1
         try:
             copy_context().run(self._dispatcher.call, job, self._recorder.policy(job.queue))
-        except (Exception, SystemExit, asyncio.CancelledError) as error:  # Ctrl-C and pytest.fail end the test.
+        except BaseException as error:
+            if _ends_test(error):
+                raise
             return error
         finally:
             self._jobs_by_queue[job.queue] -= 1
@@ -132,10 +143,10 @@ class FakeWorker(Worker):
         with self._recorder.lock:
             return self._recorder.recording(job.queue).is_running(job)
 
-    def _cancellation(self, job: Job) -> Cancellation | None:
+    def _cancellation(self, job: Job) -> CancelReason | None:
         if not self._is_running(job):
             return "lost"
-        return "time-limit" if job.canceled.is_set() else None
+        return "time-limit" if job._cancellation.is_requested else None
 
     def _call_on_dead(self, dead: DeadJob) -> None:
         if self._options.on_dead is None:

@@ -232,7 +232,7 @@ class TrackedRecording(Recording):
                 return "ordered"
             job = self._runs[self._numbers_by_reference[record.reference]]
             self.canceled_runs.add(job)
-            job.canceled.set()
+            job._cancellation.request("lost")
         if record.state in UNFINISHED:
             self._end(record, "canceled", now)
         else:
