@@ -16,16 +16,14 @@ final class EscapedError extends Exception {
     private static final int MAX_PARTS = 1000;
 
     private EscapedError(final Throwable original) {
-        super(Log.escape(Reasons.textOf(original)));
+        super(safe(Reasons.textOf(original)));
         setStackTrace(original.getStackTrace());
     }
 
-    /** Returns the error itself if its trace needs no escape, so that the application's log sees its class. */
+    /** Returns the error itself if its trace needs no escape and no mask, so that the application's log sees its class. */
     static Throwable ifNeeded(final Throwable error) {
         final List<Throwable> parts = partsOf(error);
-        if (parts.stream()
-                .map(Reasons::textOf)
-                .allMatch(text -> Log.escape(text).equals(text))) {
+        if (parts.stream().map(Reasons::textOf).allMatch(text -> safe(text).equals(text))) {
             return error;
         }
         final IdentityHashMap<Throwable, Throwable> copies = new IdentityHashMap<>();
@@ -35,6 +33,10 @@ final class EscapedError extends Exception {
             copiesOf(Stream.of(part.getSuppressed()), copy, copies).forEach(copy::addSuppressed);
         });
         return copies.getOrDefault(error, error);
+    }
+
+    private static String safe(final String text) {
+        return Log.escape(Credentials.mask(text));
     }
 
     /** Returns the error, its causes and its suppressed errors, each once. */

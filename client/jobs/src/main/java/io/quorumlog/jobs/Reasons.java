@@ -22,7 +22,7 @@ final class Reasons {
 
     static String of(final Throwable error) {
         final String chosen = JobFailure.find(error).map(Throwable::getMessage).orElse("");
-        return cut(chosen.isEmpty() ? withRootCause(error) : chosen);
+        return cut(chosen.isEmpty() ? withRootCause(error) : Credentials.mask(chosen));
     }
 
     /** It counts bytes, including those of the mark, so that the server never cuts that off. */
@@ -84,7 +84,7 @@ final class Reasons {
     }
 
     private static String summary(final Throwable error) {
-        return cut(textOf(error));
+        return cut(Credentials.mask(textOf(error)));
     }
 
     /** Returns the error's class and message, even if its own methods fail. */

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,13 +26,31 @@ final class UsersTextTest extends RetryingTest {
     void follows(final String line) {
         final String[] sides = line.split(" -> ", 2);
         final String[] step = sides[0].split(" ", 2);
-        if (step[0].equals("cut")) {
-            assertEquals(text(sides[1]), Reasons.of(JobFailure.reject(text(step[1]))));
-            return;
+        switch (step[0]) {
+            case "cut" -> assertEquals(text(sides[1]), Reasons.of(JobFailure.reject(text(step[1]))));
+            case "mask" -> assertMasks(step[1], sides[1].equals("same") ? step[1] : sides[1]);
+            case "flood" -> assertMasksBeforeCutting(step[1].repeat(200_000));
+            default -> assertEscapes(step[1], sides[1]);
         }
-        for (final String code : step[1].split(" ", -1)) {
+    }
+
+    private static void assertMasks(final String text, final String expected) {
+        assertEquals(expected, Reasons.of(JobFailure.reject(text)));
+        assertEquals(
+                "java.lang.Error: outer; caused by java.io.IOException: " + expected,
+                Reasons.of(new Error("outer", new IOException(text))));
+    }
+
+    private static void assertMasksBeforeCutting(final String flood) {
+        final String url = "x://ann:" + "s3cret".repeat(200) + "@host";
+        final String text = String.join(flood, url + " ://", " ://a:", " ?", " ?a=", "");
+        assertEquals("x://ann:***@host", Reasons.of(JobFailure.reject(text)).split(" ", 2)[0]);
+    }
+
+    private static void assertEscapes(final String codes, final String answer) {
+        for (final String code : codes.split(" ", -1)) {
             final Map<String, String> answers = Map.of("code", "\\u" + code, "same", character(code));
-            assertEquals(answers.getOrDefault(sides[1], sides[1]), Log.escape(character(code)), code);
+            assertEquals(answers.getOrDefault(answer, answer), Log.escape(character(code)), code);
         }
     }
 
@@ -55,6 +74,18 @@ final class UsersTextTest extends RetryingTest {
         assertEquals(1, logged("job 7:a\\\\nSEVERE:\\\\u001b\\[2J of 'mail' has failed: no\\\\r\\\\nroute$"));
         assertEquals(0, logged("\\p{Cntrl}"));
         assertEquals(List.of("io.quorumlog.jobs.JobFailure: no\\r\\nroute"), headings(traces.get(0)));
+    }
+
+    @Test
+    void credentialsReachNeitherTheClusterNorTheLog() {
+        deliver("mail", "job-serial 7");
+        worker().start(throwing(new IOException("https://ann:s3cret@api.test", new Error("/v1?key=s3cret"))));
+        ScriptedLink.until(() -> !outcomes.isEmpty());
+        final List<String> masked =
+                List.of("java.io.IOException: https://ann:***@api.test", "java.lang.Error: /v1?key=***");
+        assertEquals(List.of(masked.get(0), "Caused by: " + masked.get(1)), headings(traces.get(0)));
+        assertReport(Pattern.quote("REASON " + String.join("; caused by ", masked)));
+        assertEquals(0, logged("s3cret"));
     }
 
     @Test

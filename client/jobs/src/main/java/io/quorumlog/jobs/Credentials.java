@@ -1,0 +1,28 @@
+package io.quorumlog.jobs;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Masks the credentials in URLs, which HTTP clients and database drivers quote in their errors. */
+final class Credentials {
+    /** Each pattern keeps its first group. A failed search never passes the start of the next one, so the time is linear. */
+    private static final List<Pattern> PATTERNS = List.of(
+            // A password, even with an unescaped slash. Digits before a path, a query or a quote are a port.
+            Pattern.compile("(://[^\\x00-\\x20/:?\"\\[]*:)(?![0-9]+[/?\"'])(?:[^\\x00-\\x20/]+|[^\\x00-\\x20:]+)(?=@)"),
+            // A user without a password, which is often a token.
+            Pattern.compile("(://)[^\\x00-\\x20/:?\"]+(?=:?@)"),
+            // A query's value, without the punctuation after it. Many errors quote only the path, so it needs no
+            // scheme.
+            Pattern.compile("([?&][^\\x00-\\x20?&=\"]+=|;[Pp]assword=)[^\\x00-\\x20&\">]*[^\\x00-\\x20&\">'),.:;\\]]"));
+
+    private Credentials() {}
+
+    /** Call it before a text is cut, because a password is recognized by the {@code @} after it. */
+    static String mask(final String text) {
+        String masked = text;
+        for (final Pattern pattern : PATTERNS) {
+            masked = pattern.matcher(masked).replaceAll("$1***");
+        }
+        return masked;
+    }
+}
