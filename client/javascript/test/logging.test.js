@@ -29,6 +29,7 @@ async function fail(t, error, {hasLogger = false} = {}) {
 }
 
 const refused = Object.assign(new Error('refused'), REQUEST);
+const URL_WITH_KEY = 'https://ann:secret@api.test?key=secret';
 const cycle = Object.assign(new Error('loop'), REQUEST);
 cycle.cause = cycle;
 
@@ -45,6 +46,17 @@ const THROWN = [
     ["another realm's error", Object.assign(runInNewContext('new Error("far")'), REQUEST), /failed: Error: far\n/],
     ['an unreadable object', new Proxy(REQUEST, {get: () => assert.fail()}), /failed: an unreadable value$/],
     ['undefined', undefined, /failed: undefined$/],
+    [
+        'an error with a URL',
+        new Error('outer', {cause: new Error(URL_WITH_KEY)}),
+        /\nCaused by: Error: https:..ann:\*{3}@api.test\?key=\*{3}\n/,
+    ],
+    [
+        'an error whose earlier message had a URL',
+        Object.assign(new Error(`got ${URL_WITH_KEY}`), {message: 'got'}),
+        /failed: Error: got\n/,
+    ],
+    ['a long text with a URL', `x://ann:${'secret'.repeat(2000)}@host`, /failed: 'x:..ann:\*{3}@host'$/],
 ];
 for (const [name, error, expected] of THROWN) {
     test(`the console and the report get the reason and no other property of ${name}`, async t => {
@@ -52,12 +64,18 @@ for (const [name, error, expected] of THROWN) {
         assert.doesNotMatch(report + format(...warning), /secret/);
         assert.match(format(...warning), expected);
     });
+
+    test(`a logger that prints all properties finds no secret in ${name}`, async t => {
+        const {warning} = await fail(t, error, {hasLogger: true});
+        assert.doesNotMatch(format('%o', warning), /secret/);
+    });
 }
 
-test('a custom logger gets the reason and the error', async t => {
+test('a custom logger gets the reason and a copy of the error', async t => {
     const {warning} = await fail(t, refused, {hasLogger: true});
     assert.equal(warning[0], "job 1-0 of 'mail' has failed: Error: refused");
-    assert.equal(warning[1], refused);
+    assert.ok(warning[1] instanceof Error);
+    assert.deepEqual([warning[1].message, warning[1].stack], [refused.message, refused.stack]);
 });
 
 test('a reason has no placeholder that a logger would fill with the error', async t => {

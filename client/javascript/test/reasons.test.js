@@ -51,6 +51,23 @@ for (const line of sharedLines('texts.txt').filter(each => each.startsWith('cut 
     });
 }
 
+for (const line of sharedLines('texts.txt').filter(each => each.startsWith('mask '))) {
+    test(line, () => {
+        const [given, answer] = line.slice('mask '.length).split(' -> ');
+        const expected = answer === 'same' ? given : answer;
+        assert.equal(reasonOf(new Reject(given)), expected);
+        assert.equal(reasonOf(new Error('outer', {cause: new Error(given)})), `Error: outer; caused by Error: ${expected}`);
+    });
+}
+
+for (const line of sharedLines('texts.txt').filter(each => each.startsWith('flood '))) {
+    test(line, () => {
+        const flood = line.slice('flood '.length).repeat(200_000);
+        const text = `x://ann:${'s3cret'.repeat(200)}@host ://${flood} ://a:${flood} ?${flood} ?a=${flood}`;
+        assert.match(reasonOf(new Reject(text)), /^x:\/\/ann:\*{3}@host /);
+    });
+}
+
 test('a reason is cut after it has got its prefix', () => {
     const reason = String(failure(new Error('x'.repeat(1010)), 'time-limit').report?.reason);
     assert.match(reason, /^the time limit is over: Error: x+\.\.\.$/);

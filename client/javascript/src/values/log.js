@@ -3,7 +3,7 @@
 'use strict';
 
 const {escaped} = require('./escapes.js');
-const {reasonOf, stacksOf} = require('./reasons.js');
+const {copyForLog, reasonOf} = require('./reasons.js');
 
 /** pino and the console would replace such a placeholder with the whole error. */
 const PLACEHOLDER = /%(?=[%cdfijoOs])/g;
@@ -27,18 +27,20 @@ class Log {
     }
 
     /**
-     * Adds the reason to the message, because some loggers ignore a second argument. The console does not get the
-     * error, because it would print all its properties, such as the headers of a request.
+     * Adds the reason to the message, because some loggers ignore a second argument.
      * @param {'warn' | 'error'} level
      * @param {string} event
      * @param {unknown} error
      */
     failure(level, event, error) {
         const message = escaped(`${event}: ${reasonOf(error)}`);
-        if (this.#logger) {
-            this.#logger[level](message.replace(PLACEHOLDER, '%%'), error);
+        const copy = copyForLog(error);
+        if (!copy) {
+            (this.#logger ?? console)[level](message);
+        } else if (this.#logger) {
+            this.#logger[level](message.replace(PLACEHOLDER, '%%'), copy);
         } else {
-            console[level](`${message}\n${stacksOf(error)}`.trimEnd());
+            console[level](`${message}\n${copy.stack}`.trimEnd());
         }
     }
 }

@@ -5,6 +5,7 @@
 const {Buffer} = require('node:buffer');
 const {StringDecoder} = require('node:string_decoder');
 const {inspect} = require('node:util');
+const {maskCredentials} = require('./credentials.js');
 const {Reject, Retry} = require('./errors.js');
 const {escaped} = require('./escapes.js');
 
@@ -52,7 +53,10 @@ function reasonOf(error) {
  * @param {any} value
  */
 function describeValue(value) {
-    return Object(value) === value ? messageOf(value) || 'an object without a message' : inspect(value);
+    if (Object(value) === value) {
+        return messageOf(value) || 'an object without a message';
+    }
+    return inspect(typeof value === 'string' ? maskCredentials(value) : value);
 }
 
 /**
@@ -69,6 +73,16 @@ function stacksOf(error) {
         // A getter has thrown, and the stacks before it are still useful.
     }
     return texts.join('\nCaused by: ');
+}
+
+/**
+ * Returns an error that has only the message and the stacks, or nothing for any other value. Many loggers print all
+ * properties of an error, such as the headers of a request.
+ * @param {unknown} error
+ */
+function copyForLog(error) {
+    const stack = stacksOf(error);
+    return stack && isError(error) ? Object.assign(new Error(escaped(messageOf(error))), {stack}) : undefined;
 }
 
 /** @param {unknown} error */
@@ -99,7 +113,7 @@ function causesOf(error) {
  * @param {Error} error
  */
 function stackOf(error) {
-    const stack = String(error.stack ?? summary(error));
+    const stack = maskCredentials(String(error.stack ?? summary(error)));
     const message = wholeMessageOf(error);
     const whole = stack.includes(message)
         ? stack.replace(message, () => escaped(message))
@@ -136,13 +150,13 @@ const messageOf = error => cut(wholeMessageOf(error));
 function wholeMessageOf(error) {
     try {
         const message = isError(error.message) ? String(error.message) : (error.message ?? '');
-        return typeof message === 'string' ? message : inspect(message, {depth: 0});
+        return maskCredentials(typeof message === 'string' ? message : inspect(message, {depth: 0}));
     } catch {
         return '';
     }
 }
 
+exports.copyForLog = copyForLog;
 exports.cut = cut;
 exports.reasonOf = reasonOf;
-exports.stacksOf = stacksOf;
 exports.withCauses = withCauses;

@@ -1,0 +1,21 @@
+// Masks the credentials in URLs, which HTTP clients and database drivers quote in their errors.
+
+'use strict';
+
+/** Each pattern keeps its first group. A failed search never passes the start of the next one, so the time is linear. */
+const PATTERNS = [
+    // A password, even with an unescaped slash. Digits before a path, a query or a quote are a port.
+    /(:\/\/[^\0- /:?"[]*:)(?![0-9]+[/?"'])(?:[^\0- /]+|[^\0- :]+)(?=@)/g,
+    // A user without a password, which is often a token.
+    /(:\/\/)[^\0- /:?"]+(?=:?@)/g,
+    // A query's value, without the punctuation after it. Many errors quote only the path, so it needs no scheme.
+    /([?&][^\0- ?&="]+=|;[Pp]assword=)[^\0- &">]*[^\0- &">'),.:;\]]/g,
+];
+
+/**
+ * Call it before a text is cut, because a password is recognized by the `@` after it.
+ * @param {string} text
+ */
+const maskCredentials = text => PATTERNS.reduce((masked, pattern) => masked.replace(pattern, '$1***'), text);
+
+exports.maskCredentials = maskCredentials;
