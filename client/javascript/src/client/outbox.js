@@ -22,7 +22,7 @@ const NO_KEY = 'a submission in the outbox needs a key, because it returns no ha
 const RESERVED_FIELDS = 'job_at_and_job_key_are_reserved';
 const NEEDS_FORMAT_2 =
     'submit needs format 2 of the outbox, so PostgreSQL has aborted this transaction; roll it back, ' +
-    'upgrade all relays, and run the SQL that the command "outbox schema --submit" prints';
+    'and run the SQL that the command "outbox schema --submit" prints';
 
 /** @implements {api.Outbox} */
 class Outbox {

@@ -69,7 +69,7 @@ class Outbox:
     ) -> None:
         """Adds a tracked job like `Queue.submit`, unless another one holds its key when the relay gets to this row.
 
-        `Queue.job` finds the job later. The outbox needs the upgrade that the command `outbox schema --submit` prints.
+        `Queue.job` finds the job later.
         """
         submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
         timing = _timing_of(submission)
@@ -77,10 +77,7 @@ class Outbox:
             self._chain.send(self._queue, fields, lambda encoded: self._insert(self._json(submission, encoded), timing))
 
     def cancel(self, key: str) -> None:
-        """Cancels the scheduled job with this key, unless it is due before the relay gets to this row.
-
-        After the upgrade for `submit`, it also cancels tracked jobs, like `Queue.cancel`.
-        """
+        """Cancels like `Queue.cancel`, but only once the relay gets to this row."""
         self._insert(None, _Timing(key=_checked_key(key)))
 
     async def asend(self, fields: Fields) -> None:
@@ -172,7 +169,7 @@ def _explaining_format_1() -> Iterator[None]:
             raise
         raise RuntimeError(
             "submit needs format 2 of the outbox, so PostgreSQL has aborted this transaction; roll it back, "
-            'upgrade all relays, and run the SQL that the command "outbox schema --submit" prints'
+            'and run the SQL that the command "outbox schema --submit" prints'
         ) from error
 
 

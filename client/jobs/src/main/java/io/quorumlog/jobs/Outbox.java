@@ -31,7 +31,7 @@ public final class Outbox {
 
     private static final String NEEDS_FORMAT_2 =
             "submit needs format 2 of the outbox, so PostgreSQL has aborted this transaction; roll it back,"
-                    + " upgrade all relays, and run the SQL that the command \"outbox schema --submit\" prints";
+                    + " and run the SQL that the command \"outbox schema --submit\" prints";
 
     /** Spring would report the constraint's own state as a conflict of the application's data. */
     private static final String NOT_IN_PREREQUISITE_STATE = "55000";
@@ -116,7 +116,7 @@ public final class Outbox {
 
     /**
      * Adds a tracked job like {@link JobQueue#submit}, unless another one holds its key when the relay gets to this row. The submission
-     * needs a key, by which {@link JobQueue#job} finds the job later. The outbox needs {@link OutboxAdmin#submitUpgrade}.
+     * needs a key, by which {@link JobQueue#job} finds the job later.
      */
     public void submit(final Submission submission) throws SQLException {
         if (submission.key == null) {
@@ -126,10 +126,7 @@ public final class Outbox {
         addJob(submission.fields, Time.of(submission), encoded -> submission.toJob(queue, encoded));
     }
 
-    /**
-     * Cancels the scheduled job with this key, unless it is due before the relay gets to this row. After {@link
-     * OutboxAdmin#submitUpgrade}, it also cancels tracked jobs, like {@link JobQueue#cancel}.
-     */
+    /** Cancels like {@link JobQueue#cancel}, but only once the relay gets to this row. */
     public void cancel(final String key) throws SQLException {
         insert(null, Time.NONE, checked(key));
         record(key, null);

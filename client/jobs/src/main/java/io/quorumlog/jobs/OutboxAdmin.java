@@ -31,14 +31,19 @@ public final class OutboxAdmin {
         this.schema = schema;
     }
 
-    /** Returns the SQL that creates the tables and the function. */
+    /** Returns the SQL that creates the tables, in the newest format, and the function. */
     public static String schema() {
-        return resource("outbox.sql") + "\n" + function();
+        return schema(OutboxSchema.DEFAULT);
     }
 
     /** Returns the SQL that creates the tables and the function in an existing schema. */
     public static String schemaIn(final String schema) {
-        return OutboxSchema.named(schema).qualify(schema());
+        return schema(OutboxSchema.named(schema));
+    }
+
+    /** New tables get the same upgrade as existing ones, so that both are alike. */
+    private static String schema(final OutboxSchema schema) {
+        return schema.qualify(resource("outbox.sql") + "\n" + function()) + "\n" + submitUpgrade(schema);
     }
 
     /** Returns the SQL that creates or replaces only the function {@code quorumlog_send}, for a database that has the tables. */
@@ -52,8 +57,8 @@ public final class OutboxAdmin {
     }
 
     /**
-     * Returns the SQL that upgrades the tables to format 2, which {@link Outbox#submit} needs. It is safe to repeat, and to run beside
-     * senders and relays.
+     * Returns the SQL that upgrades tables of format 1 to format 2, which {@link Outbox#submit} needs. It is safe to repeat, and to run
+     * beside senders and relays. Run it first on any logical subscriber of the tables.
      */
     public static String submitUpgrade() {
         return submitUpgrade(OutboxSchema.DEFAULT);
@@ -71,7 +76,7 @@ public final class OutboxAdmin {
                 .replace("'", "''")
                 .replace(";", "\\073");
         return """
-                -- Upgrades the outbox of quorumlog to format 2, which can submit tracked jobs. Upgrade all relays first.
+                -- Brings the outbox of quorumlog to format 2, which can submit tracked jobs. Run it on logical subscribers first.
                 -- It is safe to repeat. Its semicolons are written as \\073, because some tools split scripts at semicolons.
                 DO E'
                 %s';

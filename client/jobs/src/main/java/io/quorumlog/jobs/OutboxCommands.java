@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Chooses the commands for a batch of rows, which depend on the outbox's format and on the cluster. Not thread-safe. */
+/** Chooses the commands for a batch of rows, which depend on whether their queues are tracked. */
 final class OutboxCommands {
     private final Jobs jobs;
-    private boolean hasWarnedOfId;
 
     OutboxCommands(final Jobs jobs) {
         this.jobs = jobs;
@@ -33,11 +32,21 @@ final class OutboxCommands {
         return commands;
     }
 
+    /** Only a read tells a job's ID from a key that looks like one, and canceling both could remove the wrong job. */
+    boolean needsMissingRightToRead(final OutboxRow row) {
+        final String key = row.job().key();
+        if (!row.isCancellation() || key == null || !JobReference.isIssuedId(key)) {
+            return false;
+        }
+        final JobQueue queue = jobs.queue(row.job().queue());
+        final List<JobReference> job = List.of(JobReference.ofKeyOrLongId(key));
+        return jobs.setup.isTracked(queue.name())
+                && QueueSetup.unless(JobsException.Kind.FORBIDDEN, () -> queue.find(job, false))
+                        .isEmpty();
+    }
+
     /** Tracking can be turned on at any time, so it asks the cluster for each batch. */
     private Set<String> trackedQueuesWithCancellations(final Batch batch) {
-        if (!batch.cancelsTrackedJobs()) {
-            return Set.of();
-        }
         return batch.rows().stream()
                 .filter(OutboxRow::isCancellation)
                 .map(row -> row.job().queue())
@@ -50,11 +59,6 @@ final class OutboxCommands {
     private List<List<Object>> cancelInTrackedQueue(final String queue, final String key) {
         if (jobs.queue(queue).isOnlyAnId(key)) {
             return List.of(List.of("XJOBCANCEL", queue, key));
-        }
-        if (JobReference.isIssuedId(key) && !hasWarnedOfId) {
-            hasWarnedOfId = true;
-            Log.warn("the outbox cancels " + key + " as a key, although it looks like a job's ID;"
-                    + " to find a job by its ID, the relay needs the right read=" + queue);
         }
         return KeyCancellations.commandsForBoth(queue, key);
     }

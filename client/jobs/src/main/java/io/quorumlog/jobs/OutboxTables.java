@@ -24,7 +24,7 @@ final class OutboxTables {
             LEFT JOIN (SELECT * FROM quorumlog_outbox_position LIMIT 1) state ON true
             """;
 
-    /** It has the column submit, and its cancellations also reach tracked jobs. */
+    /** It has the column submit. */
     private static final int FORMAT_2 = 2;
 
     /**
@@ -84,7 +84,7 @@ final class OutboxTables {
             WHERE version <= ?
             """;
 
-    record Batch(OutboxPosition position, boolean cancelsTrackedJobs, List<OutboxRow> rows) {
+    record Batch(OutboxPosition position, List<OutboxRow> rows) {
         List<UUID> uids() {
             return rows.stream().map(OutboxRow::uid).toList();
         }
@@ -142,12 +142,11 @@ final class OutboxTables {
     private static Batch batchOf(final ResultSet result) throws SQLException {
         result.next();
         final OutboxPosition position = positionOf(result).orElseThrow(() -> new JobsException(NO_POSITION));
-        final boolean cancelsTrackedJobs = result.getInt("version") >= FORMAT_2;
         final List<OutboxRow> rows = new ArrayList<>();
         for (boolean hasRow = result.getString("uid") != null; hasRow; hasRow = result.next()) {
             rows.add(rowOf(result));
         }
-        return new Batch(position, cancelsTrackedJobs, rows);
+        return new Batch(position, rows);
     }
 
     private static OutboxRow rowOf(final ResultSet row) throws SQLException {

@@ -76,8 +76,7 @@ final class OutboxTransfer {
     }
 
     private Result send(final Batch candidates) {
-        final Batch batch =
-                new Batch(candidates.position(), candidates.cancelsTrackedJobs(), withUsableStreams(candidates.rows()));
+        final Batch batch = new Batch(candidates.position(), withUsableStreams(candidates.rows()));
         if (batch.rows().isEmpty()) {
             return Result.REFUSED;
         }
@@ -109,10 +108,13 @@ final class OutboxTransfer {
                 continue;
             }
             try {
-                if (isForQueue(row.job())) {
-                    usable.add(row);
+                final String queue = row.job().queue();
+                if (!isForQueue(row.job())) {
+                    fail(row, "'" + queue + "' holds receipts or scheduled jobs, and is not a queue");
+                } else if (commands.needsMissingRightToRead(row)) {
+                    fail(row, "its key looks like a job's ID; to cancel it, give the relay the right read=" + queue);
                 } else {
-                    fail(row, "'" + row.job().queue() + "' holds receipts or scheduled jobs, and is not a queue");
+                    usable.add(row);
                 }
             } catch (JobsException e) {
                 refused.add(row.job().stream());

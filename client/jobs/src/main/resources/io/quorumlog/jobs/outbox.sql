@@ -1,4 +1,4 @@
--- The outbox of quorumlog, format 1, for PostgreSQL 13 or later.
+-- The outbox of quorumlog, for PostgreSQL 13 or later.
 -- Applications only insert rows, and set only queue, fields, run_at, job_key and cancel.
 CREATE TABLE quorumlog_outbox (
   id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,

@@ -71,10 +71,11 @@ final class OutboxDatabaseIT extends OutboxFixture {
         final String quoted = '"' + name.replace("\"", "\"\"") + '"';
         sql("CREATE SCHEMA " + quoted);
         closeLater(() -> sql("DROP SCHEMA " + quoted + " CASCADE"));
+        sql("DROP FUNCTION quorumlog_submit CASCADE");
         sql(OutboxAdmin.schemaIn(name));
         sql(OutboxAdmin.functionIn(name));
-        sql(OutboxAdmin.submitUpgradeIn(name));
         assertEquals("2", sql("SELECT version FROM " + quoted + ".quorumlog_outbox_position"));
+        sql(OutboxAdmin.submitUpgradeIn(name));
         assertEquals("", sql("SELECT to_regproc('public.quorumlog_submit')"));
         sql(insertion("mail", "tenant").replace("INTO ", "INTO " + quoted + "."));
         insert("mail", "public");

@@ -105,9 +105,13 @@ abstract class OutboxFixture {
         return resource;
     }
 
+    String schema() {
+        return OutboxAdmin.schema();
+    }
+
     void createTables() {
         sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO PUBLIC");
-        sql(OutboxAdmin.schema());
+        sql(schema());
         final Path manual = Version.ROOT.resolve("docs/develop/outbox.md");
         assertDoesNotThrow(() -> Files.readAllLines(manual)).stream()
                 .filter(line -> line.startsWith("GRANT "))

@@ -36,6 +36,12 @@ final class OutboxSubmitIT extends OutboxFixture {
         outbox = mail.outbox(app);
     }
 
+    /** Each test starts with the tables of format 1. */
+    @Override
+    String schema() {
+        return OutboxAdmin.schema().replace(OutboxAdmin.submitUpgrade(), "");
+    }
+
     private void upgrade() {
         sql(OutboxAdmin.submitUpgrade());
     }
@@ -68,15 +74,37 @@ final class OutboxSubmitIT extends OutboxFixture {
     }
 
     @Test
-    void format1AbortsASubmissionsTransactionAndCancelsNoReadyJob() throws SQLException {
-        mail.submit(job("a", "direct"));
+    void format1AbortsASubmissionsTransaction() throws SQLException {
         outbox.send(Map.of("to", "rolled back"));
         assertContains("schema --submit", assertThrows(SQLException.class, () -> outbox.submit(job("b", "b"))));
         assertContains("aborted", assertThrows(SQLException.class, () -> sql(app, "SELECT 1")));
         app.rollback();
-        outbox.cancel("a");
         commitAndDrain();
-        assertJobs("mail", "direct");
+        assertJobs("mail");
+    }
+
+    @Test
+    void format1CancelsTrackedJobsInEveryWaitingState() throws SQLException {
+        mail.submit(job("retrying", "retrying"));
+        failJob(startJob());
+        mail.submit(job("ready", "ready"));
+        mail.submit(job("scheduled", "scheduled").delay(DAY));
+        mail.submit(job("other", "other"));
+        outbox.cancel("retrying");
+        outbox.cancel("ready");
+        outbox.cancel("scheduled");
+        commitAndDrain();
+        assertStates("canceled canceled canceled ready", "retrying", "ready", "scheduled", "other");
+    }
+
+    @Test
+    void newTablesAcceptSubmissions() throws SQLException {
+        sql("DROP TABLE quorumlog_outbox, quorumlog_outbox_position");
+        sql(OutboxAdmin.schema() + "GRANT ALL ON quorumlog_outbox, quorumlog_outbox_position TO app, relay");
+        assertEquals("2", sql("SELECT version FROM quorumlog_outbox_position"));
+        outbox.submit(job("a", "a"));
+        commitAndDrain();
+        assertStates("ready", "a");
     }
 
     @Test
@@ -104,7 +132,7 @@ final class OutboxSubmitIT extends OutboxFixture {
     @Test
     void neitherTheSqlOfFormat1NorResumeUndoesTheUpgrade() throws SQLException {
         upgrade();
-        for (final String statement : OutboxAdmin.schema().split(";", -1)) {
+        for (final String statement : schema().split(";", -1)) {
             sql("DO $try$ BEGIN EXECUTE $sql$" + statement + "$sql$; EXCEPTION WHEN OTHERS THEN END $try$");
         }
         sql("DELETE FROM quorumlog_outbox_position");
@@ -149,7 +177,7 @@ final class OutboxSubmitIT extends OutboxFixture {
     @Test
     void downgradeOfTheManualWaitsForSubmissions(@TempDir final Path directory) throws IOException, SQLException {
         final String manual = Files.readString(Version.ROOT.resolve("docs/reference/outbox.md"));
-        final String downgrade = manual.split("```(sql)?", -1)[1];
+        final String downgrade = manual.split("```sql", -1)[1].split("```", -1)[0];
         upgrade();
         outbox.submit(job("a", "a"));
         app.commit();
@@ -212,10 +240,14 @@ final class OutboxSubmitIT extends OutboxFixture {
     }
 
     @Test
-    void relayThatMayReadCancelsById() throws SQLException {
-        upgrade();
+    void cancellationByIdFailsUntilARelayMayRead() throws SQLException {
         outbox.cancel(mail.submit(job("a", "a")).id());
-        app.commit();
+        outbox.send(Map.of("to", "later"));
+        commitAndDrain();
+        assertContains("read=mail", sql("SELECT error FROM quorumlog_outbox"));
+        assertJobs("mail", "a", "later");
+
+        admin.retry();
         drain(relay(OutboxRelay.builder(jobs, pool)));
         assertStates("canceled", "a");
     }

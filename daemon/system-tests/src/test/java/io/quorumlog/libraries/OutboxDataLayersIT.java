@@ -42,8 +42,9 @@ final class OutboxDataLayersIT {
     void createOutboxes() {
         postgres.sql("CREATE USER app; CREATE SCHEMA " + TENANT + "; GRANT USAGE ON SCHEMA " + TENANT + " TO app");
         final String grant = "GRANT INSERT (queue, fields, run_at, job_key, cancel) ON quorumlog_outbox TO app";
+        final String format1 = OutboxAdmin.schema().replace(OutboxAdmin.submitUpgrade(), "");
         for (final String schema : List.of("public", TENANT)) {
-            postgres.sql("SET search_path = " + schema + ";\n" + OutboxAdmin.schema() + grant);
+            postgres.sql("SET search_path = " + schema + ";\n" + format1 + grant);
         }
         // The tenant keeps format 1. Creating the function again must not undo the upgrade.
         postgres.sql(OutboxAdmin.submitUpgrade() + OutboxAdmin.function());

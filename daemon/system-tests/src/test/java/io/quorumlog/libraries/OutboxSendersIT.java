@@ -52,6 +52,8 @@ final class OutboxSendersIT {
     private static final PGSimpleDataSource SOURCE = new PGSimpleDataSource();
     private static final Instant TIME = Instant.parse("2040-01-01T00:00:00Z");
 
+    private static final String FORMAT_1 = OutboxAdmin.schema().replace(OutboxAdmin.submitUpgrade(), "");
+
     private static PostgresServer postgres;
     private static Jobs jobs;
 
@@ -60,9 +62,8 @@ final class OutboxSendersIT {
         CLUSTER.open();
         CLUSTER.startAll();
         postgres = new PostgresServer();
-        postgres.sql(OutboxAdmin.schema());
-        postgres.sql(
-                "CREATE SCHEMA upgraded;" + OutboxAdmin.schemaIn("upgraded") + OutboxAdmin.submitUpgradeIn("upgraded"));
+        postgres.sql(FORMAT_1);
+        postgres.sql("CREATE SCHEMA upgraded;" + OutboxAdmin.schemaIn("upgraded"));
         SOURCE.setUrl(postgres.jdbcUrl("postgres", "postgres"));
         final Middleware tenant = new Middleware() {
             @Override
@@ -136,7 +137,7 @@ final class OutboxSendersIT {
 
     private static void run(final String queue, final ProcessBuilder program, final Object... arguments) {
         // Only a callback may need the function, which older databases lack.
-        postgres.sql("DROP TABLE quorumlog_outbox, quorumlog_outbox_position;\n" + OutboxAdmin.schema());
+        postgres.sql("DROP TABLE quorumlog_outbox, quorumlog_outbox_position;\n" + FORMAT_1);
         if (!queue.endsWith("callback")) {
             postgres.sql("DROP FUNCTION quorumlog_send");
         }
