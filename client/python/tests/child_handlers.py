@@ -12,13 +12,13 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from contextvars import ContextVar
 from pathlib import Path
 from typing import Any, NoReturn
 
-from quorumlog import Job, JobRouter, JobType, Middleware, OutgoingJob, Postpone, Reject, Retry, RetryPolicy
+from quorumlog import Canceled, Job, JobRouter, JobType, Middleware, OutgoingJob, Postpone, Reject, Retry, RetryPolicy
 
 FOLDER = "CHILD_HANDLERS_FOLDER"
 
@@ -113,7 +113,7 @@ def floods(job: Job) -> None:
 
 
 def catches_everything(job: Job) -> None:
-    with suppress(Exception):
+    with suppress(BaseException):
         blocks(job)
 
 
@@ -121,10 +121,32 @@ async def catches_everything_in_its_loop(job: Job) -> None:
     catches_everything(job)
 
 
+def catches_errors(job: Job) -> None:
+    try:
+        blocks(job)
+    except Exception:
+        note("errors")
+
+
+def notes_its_reason(job: Job) -> None:
+    try:
+        with vars(job)["_parent"]._progress_lock:  # As in set_progress, this holds up the control thread.
+            time.sleep(0.2)
+            blocks(job)
+    except Canceled:
+        note("reasons", job.cancel_reason)
+
+
 def finishes_late(job: Job) -> None:
     signal.signal(signal.SIGRTMIN + 7, signal.SIG_IGN)
     note("running")
-    job.canceled.wait()
+    while not job._cancellation.is_requested:
+        time.sleep(0.01)
+
+
+def returns_when_told(job: Job) -> None:
+    finishes_late(job)
+    note("reasons", job.canceled.is_set() and job.cancel_reason)
 
 
 def holds_the_gil(job: Job) -> None:
@@ -159,6 +181,16 @@ def crashes(job: Job) -> None:
 
 def exits(job: Job) -> None:
     os._exit(3)
+
+
+def dies_after_returning(job: Job) -> None:
+    vars(job)["_parent"].jobs.receive = lambda: os._exit(3)
+    logging.getLogger("application").warning("returning")
+
+
+def leaves_a_subprocess(job: Job) -> None:
+    start_subprocess()
+    globals()[job.text("then")](job)
 
 
 def calls_exit(job: Job) -> None:
@@ -206,6 +238,10 @@ def postpones(job: Job) -> None:
 
 def rejects(job: Job) -> None:
     raise Reject("never")
+
+
+def generates(job: Job) -> Iterator[None]:
+    yield
 
 
 async def uses_asyncio(job: Job) -> None:
@@ -286,6 +322,14 @@ class Tracing(Middleware):
 
 
 tracing = Tracing(threading.Lock())
+
+
+class Swallowing(Middleware):
+    def run(self, job: Job, call_next: Callable[[], None]) -> None:
+        try:
+            call_next()
+        except BaseException as error:
+            note("swallowed", type(error).__name__)
 
 
 def traced(job: Job) -> None:

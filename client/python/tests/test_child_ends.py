@@ -1,11 +1,13 @@
 """Stops, kills and replaces real child processes."""
 
 import gc
+import logging
 import os
 import signal
+import time
 from unittest.mock import Mock, patch
 
-from child_handlers import notes, path
+from child_handlers import Swallowing, notes, path
 from scripted_children import ChildrenTest, is_alive
 from scripted_link import RELEASED, until
 from scripted_retries import REPORTS
@@ -55,10 +57,42 @@ class StoppingTest(ChildrenTest):
                 self.start_with_limit()
                 self.assertRegex(self.link.wait_for(REPORTS), "FAIL REASON the time limit is over: Canceled: ")
 
-    def test_a_canceled_handler_that_returns_without_an_interruption_has_finished_its_job(self) -> None:
+    def test_a_canceled_handler_that_has_noticed_nothing_has_finished_its_job(self) -> None:
         self.send("finishes_late")
         self.start_with_limit()
         self.assertRegex(self.link.wait_for(REPORTS), "^XACK")
+
+    def test_a_handler_that_learns_why_it_must_stop_and_returns_has_not_finished_its_job(self) -> None:
+        for action in ("returns_when_told", "notes_its_reason"):
+            with self.subTest(action):
+                self.setUp()
+                self.connect(Swallowing())
+                self.send(action)
+                self.start_with_limit()
+                self.assertRegex(self.link.wait_for(REPORTS), "FAIL REASON the time limit is over: Canceled: ")
+                self.assertEqual((["time-limit"], ["Canceled"]), (notes("reasons"), notes("swallowed")))
+
+    @patch("quorumlog._worker.worker._STOP_AT_CLOSING", 60)
+    def test_a_handler_that_returns_because_the_worker_closes_gives_its_job_back(self) -> None:
+        with self.start():
+            self.send("returns_when_told")
+            self.await_running()
+        self.assertEqual((RELEASED, ["closing"]), (self.link.wait_for(REPORTS), notes("reasons")))
+
+    def test_the_interruption_is_not_an_error_of_the_handler(self) -> None:
+        self.send("catches_errors")
+        self.start_with_limit()
+        self.assertEqual((["True"], []), (notes("cleanup"), notes("errors")))
+
+    def test_only_a_failed_attempt_that_leaves_a_subprocess_ends_its_child_before_the_report(self) -> None:
+        self.start()
+        for end in ("nothing", "postpones"):
+            self.finish("leaves_a_subprocess", "then", end)
+        self.assertTrue(all(map(is_alive, notes("subprocesses"))))
+        for end, report in (("calls_exit", "FAIL REASON SystemExit"), ("retries", "FAIL DELAY 7000")):
+            self.alive_at_report.clear()
+            self.assertIn(report, self.finish("leaves_a_subprocess", "then", end))
+            self.assert_stopped()
 
     def test_a_handler_that_ignores_signals_still_sees_the_cancellation(self) -> None:
         self.send("ignores_signals")
@@ -110,6 +144,15 @@ class DeathsTest(ChildrenTest):
         self.assertIn(f"FATAL {reason} has exited with status 3 ", self.finish("exits"))
         path("go").touch()
         self.assertEqual("XACK mail workers 2-0", self.link.wait_for("XACK"))
+
+    def test_a_child_that_dies_just_after_its_handler_has_returned_has_finished_its_job(self) -> None:
+        def outlast_the_child(record: object) -> None:
+            until(lambda: not is_alive(notes("pids")[0]))
+            time.sleep(0.1)  # The parent then looks for the child's exit before it reads the next message.
+
+        with patch.object(logging.getLogger("application"), "handlers", [Mock(level=0, handle=outlast_the_child)]):
+            self.start()
+            self.assertRegex(self.finish("dies_after_returning"), "^XACK")
 
     def test_an_isolated_job_that_crashes_frees_the_permit(self) -> None:
         for job_id, action in (("2-0", "nothing"), ("1-0", "exits")):

@@ -8,7 +8,7 @@ from functools import partial
 from unittest.mock import Mock, patch
 
 import child_handlers
-from child_handlers import HttpError, Tracing, notes, path
+from child_handlers import HttpError, Swallowing, Tracing, notes, path
 from scripted_children import ChildrenTest
 from scripted_link import until
 from scripted_retries import IMPORT, fail
@@ -108,6 +108,13 @@ class ChildHandlersTest(ChildrenTest):
                 self.connect(middleware)
                 self.start(child_handlers.traced)
                 self.assertRegex(self.finish(""), r"pid (\d+) trace in \1$")
+
+    def test_neither_swallowing_middleware_nor_a_returned_generator_finishes_a_job(self) -> None:
+        self.connect(Swallowing())
+        self.start()
+        self.assertIn("FAIL REASON HttpError: ", self.finish("fails_with_a_socket"))
+        self.assertIn("FAIL REASON TypeError: the handler has returned a generator", self.finish("generates"))
+        self.assertEqual(["HttpError", "TypeError"], notes("swallowed"))
 
     def test_a_child_finds_a_decorated_function_and_a_partial(self) -> None:
         for handler in (child_handlers.decorated, partial(child_handlers.with_arguments, child_handlers.tracing)):

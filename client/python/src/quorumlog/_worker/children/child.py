@@ -120,12 +120,13 @@ class Child:
 
     def _interrupt_if_canceled(self) -> None:
         job = self._job
-        if job is not None and job.canceled.is_set() and not self._is_interrupted:
+        reason = None if job is None else job._cancellation.reason
+        if reason is not None and not self._is_interrupted:
             self._is_interrupted = True
             self.kill_in(KILL_DELAY)
             # The signal comes first. Otherwise, it could interrupt the cleanup of a handler that has seen the event.
             self._group.interrupt()
-            self._group.control.send(Cancel())
+            self._group.control.send(Cancel(reason))
 
     def _on_message(self, message: object) -> None:
         job = self._job
@@ -154,8 +155,9 @@ class Child:
     def _on_ended(self, end: Ended) -> None:
         self._job = None
         self._is_in_handler = False
-        if self._is_interrupted:
-            # The exception may have left locks held and subprocesses running, so the report waits for the child's end.
+        if self._is_interrupted or (end.has_failed and self._group.has_subprocesses()):
+            # An interruption may have left locks held, and no subprocess may run beside the job's next attempt. So the
+            # report waits for the end of the child's group.
             self._held_end = end
             self.dismiss()
         else:

@@ -3,6 +3,8 @@
 from functools import partial
 from typing import Any
 
+from ..._values.cancellation import CancelReason
+from ..._values.errors import Postpone
 from ..._values.job import AttemptOptions, Job
 from ..._values.job_output import JobOutput
 from ..dispatcher import asking
@@ -12,6 +14,8 @@ from .parent_link import ParentLink
 
 
 class ChildJob(Job):
+    _is_interrupted = False
+
     def __init__(self, run: Run, parent: ParentLink) -> None:
         super().__init__(run.queue, run.id, run.fields, lambda: 0)
         self.key = run.key
@@ -20,6 +24,12 @@ class ChildJob(Job):
         self._on_route = partial(_send_route, parent)
         if run.is_tracked:
             self._output = JobOutput(repr(self))
+
+    @property
+    def cancel_reason(self) -> CancelReason | None:
+        if self._is_interrupted:
+            self.canceled.wait()  # The message with the reason follows the signal.
+        return super().cancel_reason
 
     def attempt(self) -> int:
         return int(self._parent.ask(self, "attempt"))
@@ -38,6 +48,7 @@ class ChildJob(Job):
     def _ended(self, error: BaseException | None) -> Ended:
         return Ended(
             error=_copy(error),
+            has_failed=error is not None and not isinstance(error, Postpone),
             is_unreadable=error is not None and self._is_unreadable(error),
             failure_details=self._failure_details,
             follow_ups=self._follow_ups.jobs,

@@ -2,6 +2,7 @@
 
 from typing import Literal, NamedTuple
 
+from ..._values.cancellation import CancelReason
 from ..._values.fields import NewJob
 from .copies import Copy
 from .references import Parcel
@@ -45,7 +46,7 @@ class Run(NamedTuple):
 
 
 class Cancel(NamedTuple):
-    pass
+    reason: CancelReason
 
 
 class Answer(NamedTuple):
@@ -93,6 +94,7 @@ class LogRecord(NamedTuple):
 
 class Ended(NamedTuple):
     error: Copy | None
+    has_failed: bool
     is_unreadable: bool
     failure_details: str | None
     follow_ups: list[NewJob]

@@ -9,6 +9,7 @@ from contextlib import suppress
 from queue import SimpleQueue
 from typing import Any
 
+from ..._values.cancellation import CancelReason
 from ..._values.job import Job
 from ..threads import spawn
 from .channel import Channel
@@ -26,7 +27,7 @@ class ParentLink:
         self._control = Channel(socket.socket(fileno=control_fd))
         self._pid = os.getpid()
         self._job: Job | None = None
-        self._is_canceled = False  # A child runs no further job after that.
+        self._cancel_reason: CancelReason | None = None  # A child runs no further job after that.
         self._numbers = itertools.count()
         self._answers: dict[int, SimpleQueue[Answer]] = {}
         self._progress_lock = threading.RLock()
@@ -53,8 +54,8 @@ class ParentLink:
     def begin_job(self, job: Job) -> None:
         self._job = job
         self._progress_budget = _PROGRESS_PER_TICK
-        if self._is_canceled:
-            job.canceled.set()
+        if self._cancel_reason is not None:
+            job._cancellation.request(self._cancel_reason)
 
     def end_job(self) -> None:
         self._job = None
@@ -102,6 +103,6 @@ class ParentLink:
         if isinstance(message, Answer):
             self._answers.pop(message.number).put(message)
         elif isinstance(message, Cancel):
-            self._is_canceled = True
+            self._cancel_reason = message.reason
             if job := self._job:
-                job.canceled.set()
+                job._cancellation.request(message.reason)

@@ -19,6 +19,7 @@ from .child import KILL_DELAY, Child
 from .log_forwarding import logger_states
 from .main_module import locate_main
 from .messages import Setup
+from .orphans import collect_orphans
 from .references import Packer
 
 _TICK = 0.05
@@ -68,6 +69,7 @@ class ChildPool:
 
     def start(self) -> None:
         """Returns once all children are ready, or the worker is closing."""
+        spawn("orphans", lambda: collect_orphans(self._wait_for_closing))
         with self._changed:
             self._refill()
             while len(self._idle) < self._size and not self._is_closing():
@@ -120,9 +122,12 @@ class ChildPool:
         self._all.add(child)
         self._lasting.add(child)
 
-    def _supervise(self, child: Child, pause: float) -> None:
+    def _wait_for_closing(self, most: float) -> bool:
         with self._changed:
-            is_needed = not self._changed.wait_for(lambda: self._is_closed, pause)
+            return self._changed.wait_for(lambda: self._is_closed, most)
+
+    def _supervise(self, child: Child, pause: float) -> None:
+        is_needed = not self._wait_for_closing(pause)
         started = time.monotonic()
         try:
             if is_needed:

@@ -5,10 +5,12 @@ import signal
 import socket
 import subprocess
 import sys
-from contextlib import ExitStack, suppress
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
 
 from .channel import Channel
 from .lifeline import Lifeline
+from .orphans import all_pids
 from .signals import CLOSING_SIGNALS, INTERRUPT
 
 _PROGRAM = (
@@ -19,10 +21,8 @@ _PROGRAM = (
 
 class ProcessGroup:
     def __init__(self) -> None:
-        """The calling thread keeps the closing signals blocked. The child inherits that, until it can ignore them."""
-        signal.pthread_sigmask(signal.SIG_BLOCK, CLOSING_SIGNALS)
         self._has_ended = False
-        with ExitStack() as resources, ExitStack() as childs_ends:
+        with ExitStack() as resources, ExitStack() as childs_ends, _closing_signals_blocked():
             self.jobs, jobs_fd = _open_channel(resources, childs_ends)
             self.control, control_fd = _open_channel(resources, childs_ends)
             flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
@@ -41,6 +41,13 @@ class ProcessGroup:
         with suppress(subprocess.TimeoutExpired):
             self._process.wait(timeout)
         return self._process.returncode is not None
+
+    def has_subprocesses(self) -> bool:
+        """It assumes so on a system that can't list them."""
+        try:
+            return any(pid != self.pid and _group_of(pid) == self.pid for pid in all_pids())
+        except OSError:
+            return True
 
     def interrupt(self) -> None:
         self._process.send_signal(INTERRUPT)
@@ -68,6 +75,22 @@ class ProcessGroup:
             return f"was killed by {signal.Signals(-status).name}"
         except ValueError:
             return f"was killed by signal {-status}"
+
+
+@contextmanager
+def _closing_signals_blocked() -> Iterator[None]:
+    """A child inherits the block, until it can ignore them. Under gevent, it applies to all threads, so it must end."""
+    blocked_before = signal.pthread_sigmask(signal.SIG_BLOCK, CLOSING_SIGNALS)
+    try:
+        yield
+    finally:
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, set(CLOSING_SIGNALS) - blocked_before)
+
+
+def _group_of(pid: int) -> int | None:
+    with suppress(OSError):
+        return os.getpgid(pid)
+    return None
 
 
 def _open_channel(resources: ExitStack, childs_ends: ExitStack) -> tuple[Channel, int]:

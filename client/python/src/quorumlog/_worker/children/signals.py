@@ -5,13 +5,13 @@ import os
 import signal
 import sys
 import threading
-import time
 from collections.abc import Callable
+from time import monotonic, sleep  # gevent may replace time.sleep with one that a signal handler can't call.
 from types import FrameType
 
 from ..._values.errors import Canceled
-from ..._values.job import Job
 from ..event_loop import CallersLoop
+from .child_job import ChildJob
 
 # Applications use SIGALRM, SIGUSR1 and SIGUSR2, but hardly ever a real-time signal.
 INTERRUPT = signal.SIGRTMIN + 7 if hasattr(signal, "SIGRTMIN") else signal.SIGUSR2
@@ -41,7 +41,7 @@ def _raise_outside_logging(error: Canceled, frame: FrameType | None) -> None:
 class Signals:
     def __init__(self, loop: CallersLoop) -> None:
         self._loop = loop
-        self._interruptible: Job | None = None
+        self._interruptible: ChildJob | None = None
         self._is_interrupted = False  # A child runs no further job after that.
         self._raised: Canceled | None = None
         self._fork = threading.local()
@@ -54,10 +54,10 @@ class Signals:
         signal.signal(INTERRUPT, self._on_interrupt)
         signal.pthread_sigmask(signal.SIG_UNBLOCK, [*CLOSING_SIGNALS, INTERRUPT])
 
-    def call_interruptibly(self, job: Job, action: Callable[[], None]) -> None:
+    def call_interruptibly(self, job: ChildJob, action: Callable[[], None]) -> None:
         """The signal raises at most once, and only within this call.
 
-        The call then fails even if the action returns, because `except Exception` may have skipped any of its work.
+        The call then fails even if the action returns, because the exception may have skipped any of its work.
         """
         try:
             self._interruptible = job
@@ -75,11 +75,13 @@ class Signals:
         self._is_interrupted = True
         if job is None:
             return
+        job._is_interrupted = True
         # The control thread sets the event, because the interrupted code may hold the event's lock.
-        deadline = time.monotonic() + _CANCEL_WAIT
-        while not job.canceled.is_set() and time.monotonic() < deadline:
-            time.sleep(0.001)
+        deadline = monotonic() + _CANCEL_WAIT
+        while not job._cancellation.is_requested and monotonic() < deadline:
+            sleep(0.001)
         if self._loop.allows_interruption():
+            job._cancellation.is_noticed = True
             self._raised = Canceled(f"{job} is canceled")
             _raise_outside_logging(self._raised, frame)
 

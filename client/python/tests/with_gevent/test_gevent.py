@@ -1,0 +1,36 @@
+"""A program that gevent has patched runs its handlers in child processes."""
+
+import signal
+
+from child_handlers import notes
+from scripted_programs import GUARD, ProgramTest
+
+PATCH = "from gevent import monkey; monkey.patch_all()"
+
+SHORT_GRACE = """
+def handle(job):
+    try:
+        child_handlers.note("running")
+        time.sleep(600)
+    except BaseException as error:
+        child_handlers.note("errors", f"{type(error).__name__} {job.cancel_reason}")
+        raise
+
+import quorumlog._worker.worker
+quorumlog._worker.worker._STOP_AT_CLOSING = 60
+grace_period = 0
+"""
+
+
+class GeventTest(ProgramTest):
+    def test_a_signal_closes_the_worker_and_stops_its_handler(self) -> None:
+        for number in (signal.SIGTERM, signal.SIGINT):
+            with self.subTest(number):
+                self.setUp()
+                self.write("app.py", prelude=PATCH, guard=SHORT_GRACE + GUARD)
+                program = self.launch("app.py", "nothing")
+                self.await_running()
+                program.send_signal(number)
+                output = program.communicate(timeout=30)[0]
+                self.assertEqual(0, program.returncode, output)
+                self.assertEqual((["Canceled closing"], ["postponed"]), (notes("errors"), notes("outcomes")))
