@@ -2,84 +2,82 @@
 
 import os
 import signal
-import subprocess
-import sys
-from contextlib import suppress
-from pathlib import Path
 
 from child_handlers import notes, path
-from scripted_children import ChildrenTest, is_alive
+from scripted_children import is_alive
 from scripted_link import until
+from scripted_programs import GUARD, ProgramTest
 
-import quorumlog
+LOGGING = """
+import logging
+log = logging.getLogger(__name__)
 
-PROGRAM = """
-import atexit, multiprocessing, os, sys, threading, time
-from unittest.mock import patch
-import child_handlers
-from scripted_link import ScriptedLink
-from quorumlog import Jobs, RetryPolicy
-from quorumlog._worker.ledger import Ledger
+def stamp(record):
+    record.trace = child_handlers.trace.get("none")[:2]
+    return True
 
-class OwnError(Exception):
-    pass
+traced = logging.StreamHandler()
+traced.setFormatter(logging.Formatter("%(trace)s %(message)s"))
+traced.addFilter(stamp)
+logging.getLogger("traced").addHandler(traced)
+logging.getLogger("traced").propagate = False
+logging.basicConfig(format="%(name)s %(message)s")
 
-Ledger.may_have_timed_out = lambda ledger, job: False
-link = ScriptedLink()
-with patch("quorumlog._client.jobs.Link", return_value=link):
-    jobs = Jobs(middleware=[child_handlers.Tracing(threading.Lock())])
-atexit.register(child_handlers.note, "exits", __name__)
+def hide_argument(record):
+    record.args = tuple("***" if each == "s3cret" else each for each in record.args)
+    return True
+
+def hide_word(record):
+    record.msg = record.msg.replace("t0ken", "***")
+    return True
 
 def handle(job):
-    if sys.argv[1] == "own":
-        jobs.queue("mail").send(dict(to="ada"))
-        print(link.requests("XADD")[0].split()[-3:-1])
-        raise OwnError()
-    child_handlers.handle(job)
+    log.info("%s for %s", "s3cret", child_handlers.Path("ada"))
+    logging.getLogger("other").warning("t0ken costs %.1f", __import__("decimal").Decimal(2))
+    logging.getLogger("traced").warning("once")
+    logging.getLogger("disabled").warning("hidden")
 
-def on_result(result):
-    child_handlers.note("outcomes", result.outcome)
-    worker.stop()
+if __name__ == "__main__":
+    log.setLevel(logging.INFO)
+    log.addFilter(hide_argument)
+    logging.root.handlers[0].addFilter(hide_word)
+    logging.getLogger("disabled").disabled = True
+"""
 
-def fork():
-    child_handlers.note("forks", os.fork() or time.sleep(600))
+# The program inherits orphans, as the first process of a container does.
+ORPHANS = """
+import ctypes, subprocess
+from quorumlog._worker.children import orphans
 
-{guard}
-    {definition}
-    link.once("XREADGROUP .*BLOCK", [["mail", [["1-0", ["do", sys.argv[1]]]]]])
-    retry = lambda job: fork() if "fork" in sys.argv else RetryPolicy(delay=0, reject_on=[OwnError])
-    worker = jobs.worker(jobs.queue("mail"), processes=True, grace_period=600, retry=retry, on_result=on_result)
-    worker.run(handle)
+def handle(job):
+    for command in ("sleep 0.1", "setsid sleep 0.1", "setsid sh -c 'sleep 0.1 & echo $!'"):
+        for pid in subprocess.check_output(command + " & echo $!", shell=True, text=True).split():
+            child_handlers.note("orphans", pid)
+    child_handlers.waits_for_go(job)
+
+if __name__ == "__main__":
+    PR_SET_CHILD_SUBREAPER = 36
+    assert ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0
+    orphans._FIRST_PID, orphans._INTERVAL = os.getpid(), 0.2
+    own = subprocess.Popen(["sh", "-c", "exit 7"])
+    atexit.register(lambda: print(own.wait()))
 """
 
 
-class ChildProgramsTest(ChildrenTest):
-    def write(self, name: str, guard: str = 'if __name__ == "__main__":', definition: str = "") -> None:
-        path(name).parent.mkdir(exist_ok=True)
-        path(name).write_text(PROGRAM.format(guard=guard, definition=definition))
+class ChildProgramsTest(ProgramTest):
+    def test_the_log_passes_the_parents_filters_also_for_the_main_module(self) -> None:
+        self.write("app.py", guard=LOGGING + GUARD)
+        lines = self.output_of("app.py", "nothing").splitlines()
+        self.assertCountEqual(["__main__ *** for ada", "other *** costs 2.0", "in once"], lines)
 
-    def launch(self, *arguments: str) -> subprocess.Popen[str]:
-        folders = [Path(__file__).parent, Path(quorumlog.__file__).parents[1]]
-        program = subprocess.Popen(
-            [sys.executable, *arguments],
-            cwd=path(""),
-            env={**os.environ, "PYTHONPATH": os.pathsep.join(str(folder.absolute()) for folder in folders)},
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            start_new_session=True,
-        )
-        self.addCleanup(self.kill, program)
-        return program
-
-    def kill(self, program: subprocess.Popen[str]) -> None:
-        for group in (program.pid, *map(int, notes("pids"))):
-            with suppress(ProcessLookupError):
-                os.killpg(group, signal.SIGKILL)
-        program.communicate()
-
-    def output_of(self, *arguments: str) -> str:
-        return self.launch(*arguments).communicate(timeout=60)[0]
+    def test_orphans_leave_no_zombies_and_the_programs_own_subprocess_keeps_its_status(self) -> None:
+        self.write("app.py", guard=ORPHANS + GUARD)
+        program = self.launch("app.py", "nothing")
+        self.await_running()
+        self.assertEqual(4, len(notes("orphans")))
+        until(lambda: not any(os.path.exists(f"/proc/{pid}") for pid in notes("orphans")))
+        path("go").touch()
+        self.assertEqual("7\n", program.communicate(timeout=60)[0])
 
     def test_the_main_module_may_define_the_handler_its_errors_and_the_client(self) -> None:
         for name, command in (("app.py", "app.py"), ("app.py", "-m app"), ("pkg/__main__.py", "-m pkg")):

@@ -117,6 +117,20 @@ class CopiesTest(unittest.TestCase):
         self.assertEqual(descriptor.fd, copied(ValueError(descriptor)).args[0].fd)
         os.fstat(descriptor.fd)
 
+    def test_an_error_that_cannot_be_copied_keeps_its_reason_and_its_stack(self) -> None:
+        class Uncopyable(Exception):
+            __slots__ = ("status",)
+
+            def __getattr__(self, name: str) -> object:
+                raise OSError(name)
+
+        try:
+            raise Uncopyable("no")
+        except Uncopyable as error:
+            copy = copied(error)
+        self.assertEqual("Uncopyable: no", str(copy))
+        self.assertIn('    raise Uncopyable("no")', lines_of(copy))
+
     def test_an_attribute_that_is_too_large_or_fails_to_load_leaves_the_rest(self) -> None:
         for attribute in (Unloadable(), argparse.Namespace(rows=b"x" * 5_000_000)):
             with self.subTest(type(attribute)):

@@ -16,8 +16,9 @@ from importlib import import_module
 from types import BuiltinFunctionType, CellType, FunctionType, MemberDescriptorType, ModuleType
 from typing import Any, NamedTuple
 
+from ..._values.credentials import mask_credentials
 from ..._values.reasons import cut, describe
-from .main_module import MAIN, MAIN_IN_CHILD
+from .main_module import name_in_parent
 from .references import attribute_at, has_own_name
 from .tracebacks import frames_of, traceback_of
 
@@ -37,8 +38,16 @@ class Copy(NamedTuple):
             with suppress(Exception):
                 pickles.append(pickler.dumps(value))
         if isinstance(value, BaseException):
-            pickles.append(pickle.dumps(RuntimeError(describe(value))))
+            substitute = RuntimeError(describe(value)).with_traceback(value.__traceback__)
+            pickles.append(_ShallowPickler(io.BytesIO()).dumps(substitute))
         return Copy(pickles)
+
+    @staticmethod
+    def of_plain_data(value: object) -> "Copy":
+        """Any other object keeps only its texts, because pickling it can have effects, such as a database query."""
+        with suppress(Exception):
+            return Copy([_TextPickler(io.BytesIO()).dumps(value)])
+        return Copy([])
 
     def load(self) -> Any:
         for data in self.pickles:
@@ -50,10 +59,14 @@ class Copy(NamedTuple):
 class Uncopied:
     """It has the original's representation and, in a deep copy, its attributes."""
 
-    def __init__(self, text: str) -> None:
-        self.__text = text
+    def __init__(self, representation: str, text: str | None = None) -> None:
+        self.__representation = representation
+        self.__text = representation if text is None else text
 
     def __repr__(self) -> str:
+        return self.__representation
+
+    def __str__(self) -> str:
         return self.__text
 
 
@@ -88,6 +101,11 @@ class _ShallowPickler(pickle.Pickler):
 
     def _reduce_other(self, value: Any) -> Any:
         return Uncopied, (_representation(value),)
+
+
+class _TextPickler(_ShallowPickler):
+    def _reduce_other(self, value: Any) -> Any:
+        return Uncopied, (repr(value), str(value))
 
 
 class _DeepPickler(_ShallowPickler):
@@ -132,16 +150,12 @@ class _Unpickler(pickle.Unpickler):
 
 
 def _module(name: str) -> ModuleType:
-    return import_module(_name_in_parent(name))
-
-
-def _name_in_parent(module_name: str) -> str:
-    return MAIN if module_name == MAIN_IN_CHILD else module_name
+    return import_module(name_in_parent(name))
 
 
 def _representation(value: object) -> str:
     try:
-        return cut(repr(value))
+        return cut(mask_credentials(repr(value)))
     except Exception:
         return object.__repr__(value)
 
@@ -160,6 +174,8 @@ def _reduce_error(error: BaseException) -> Any:
     for name in ("__cause__", "__context__", "__suppress_context__"):  # Setting the first changes the last.
         state[name] = getattr(error, name)
     state_and_frames = (state, frames_of(error.__traceback__))
+    if kind is getattr(sys.modules.get("pydantic_core"), "ValidationError", None):
+        return _validation_error, error.__reduce__()[1], state_and_frames, None, None, _fill_error
     try:
         _blank_error(base, kind, arguments)
     except Exception:  # The class is written in C.
@@ -191,6 +207,15 @@ def _error_by_own_rule(create: Callable[..., Any], arguments: tuple[object, ...]
     return error
 
 
+def _validation_error(title: str, details: list[dict[str, Any]], *options: object) -> object:
+    """pydantic's own rule knows only the built-in types of error. A custom error is one without a URL."""
+    core = import_module("pydantic_core")
+    for detail in details:
+        if "url" not in detail:
+            detail["type"] = core.PydanticCustomError(detail["type"], detail["msg"], detail.get("ctx"))
+    return core.ValidationError.from_exception_data(title, details, *options)
+
+
 def _fill_error(error: BaseException, state_and_frames: Any) -> None:
     state, frames = state_and_frames
     for name, value in {**state, "__traceback__": traceback_of(frames)}.items():
@@ -203,7 +228,7 @@ def _fill_error(error: BaseException, state_and_frames: Any) -> None:
 
 def _description(kind: type) -> tuple[str, str, tuple[type, ...]]:
     bases = tuple(base for base in kind.__bases__ if issubclass(base, BaseException))
-    return _name_in_parent(kind.__module__), kind.__qualname__, bases
+    return name_in_parent(kind.__module__), kind.__qualname__, bases
 
 
 def _error_class(module_name: str, path: str, bases: tuple[type, ...]) -> Any:

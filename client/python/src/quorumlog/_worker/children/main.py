@@ -13,7 +13,7 @@ from ..._values.job import Handler
 from ..._values.middleware import Chain
 from ..event_loop import CallersLoop, HandlerCaller
 from ..router import JobRouter, route_names
-from . import log_forwarding, main_module
+from . import django_setup, log_forwarding, main_module
 from .child_job import ChildJob
 from .copies import Copy
 from .messages import Ready, Run, Setup, Started, StartFailure
@@ -67,7 +67,9 @@ class _Child:
         main_module.before_worker_start = lambda: self._fail_to_start(RuntimeError(_UNGUARDED))
         main_module.is_child_importing = True
         try:
+            log_forwarding.name_loggers_as_in_parent()
             self._load(setup)
+            django_setup.set_up(setup.django_settings)
             log_forwarding.adopt(setup.loggers, self._parent.send)
             self._chain.prepare_thread()
         except BaseException as error:
@@ -81,6 +83,7 @@ class _Child:
             self._handler, self._chain = setup.loader.open()()
         elif setup.handler is not None:
             main_module.prepare_main(setup.main_name, setup.main_path)
+            django_setup.set_up_before_import(setup.django_settings)
             self._handler = setup.handler.open()
             self._chain = Chain() if setup.chain is None else setup.chain.open()
         if missing := sorted(set(setup.routes) - set(route_names(self._handler))):

@@ -20,6 +20,10 @@ before_worker_start: Callable[[], None] = lambda: None  # noqa: E731
 is_child_importing = False
 
 
+def name_in_parent(name: str) -> str:
+    return MAIN + name.removeprefix(MAIN_IN_CHILD) if name.partition(".")[0] == MAIN_IN_CHILD else name
+
+
 def locate_main() -> tuple[str | None, str | None]:
     """Returns the module's name if it runs with `python -m`, and otherwise its file, if it has one."""
     main = sys.modules[MAIN]

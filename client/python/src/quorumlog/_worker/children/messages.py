@@ -14,7 +14,9 @@ class LoggerState(NamedTuple):
     name: str
     level: int
     propagates: bool
-    has_handlers: bool
+    is_disabled: bool
+    filters: list[str]  # These and the handlers are signatures.
+    handlers: list[str]
 
 
 # From the parent, to the child's main thread.
@@ -27,6 +29,7 @@ class Setup(NamedTuple):
     main_name: str | None
     main_path: str | None
     loggers: list[LoggerState]
+    django_settings: Copy | None
     loader: Parcel | None
     handler: Parcel | None
     chain: Parcel | None
@@ -88,8 +91,11 @@ class Question(NamedTuple):
 
 
 class LogRecord(NamedTuple):
-    logger: str
+    logger: str | None  # The logger whose handlers get it, or None for all that it reaches.
     attributes: Copy
+    template: Copy  # Its `msg` and its `args`.
+    passed_filters: list[str]
+    passed_handlers: list[str]
 
 
 class Ended(NamedTuple):

@@ -16,6 +16,7 @@ from ..router import route_names
 from ..threads import spawn
 from ..worker_options import ChildLoader, WorkerOptions
 from .child import KILL_DELAY, Child
+from .django_setup import django_settings
 from .log_forwarding import logger_states
 from .main_module import locate_main
 from .messages import Setup
@@ -39,6 +40,7 @@ def child_setup(handler: Handler, chain: Chain, loader: ChildLoader | None) -> S
         main_name=main_name,
         main_path=main_path,
         loggers=logger_states(),
+        django_settings=django_settings(),
         loader=None if loader is None else packer.pack("the loader", loader),
         handler=packer.pack("the handler", handler) if loader is None else None,
         chain=packer.pack("the middleware or its Jobs", chain) if has_middleware else None,
