@@ -207,7 +207,8 @@ record DatabaseTls(Map<String, LibpqSetting> settings, LibpqSources sources, Pro
         refuse("sslcrl", noRevocation);
         refuse("sslcrldir", noRevocation);
         if (mode().startsWith("verify") && hasDefaultFile("root.crl")) {
-            warn("~/.postgresql/root.crl is ignored; the JDBC driver reads no revocation list");
+            throw new IllegalArgumentException("~/.postgresql/root.crl can't be honored: the JDBC driver reads no"
+                    + " revocation list; remove the file, or set HOME to a directory without it");
         }
         final String fixedVersions = "the CLI offers TLS 1.2 and 1.3; limit the version on the server instead";
         refuse("ssl_min_protocol_version", fixedVersions, "TLSv1", "TLSv1.1", "TLSv1.2");

@@ -149,6 +149,14 @@ final class LibpqSettingsTest {
     }
 
     @Test
+    void defaultRevocationListIsRefusedWhereLibpqWouldCheckIt() throws IOException {
+        Files.createFile(Files.createDirectory(home.resolve(".postgresql")).resolve("root.crl"));
+        assertEquals("require", parse(URL, "sslmode=require").getSslMode());
+        final Exception error = assertThrows(IllegalArgumentException.class, () -> parse(URL, "sslmode=verify-full"));
+        assertTrue(error.toString().contains("root.crl"), error::toString);
+    }
+
+    @Test
     void keyThatTheDriverCannotReadIsRefusedWithTheRemedy() throws IOException {
         Files.writeString(home.resolve("key"), "-----BEGIN ENCRYPTED");
         final Exception error = assertThrows(IllegalArgumentException.class, () -> parse(URL, "PGSSLKEY=~/key"));
