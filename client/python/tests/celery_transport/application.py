@@ -1,6 +1,7 @@
 """Lets a test run a Celery application and its worker in this process, without a node."""
 
 import copy
+import fnmatch
 import logging.handlers
 import math
 import threading
@@ -19,6 +20,7 @@ from scripted_link import ScriptedLink, until
 
 from quorumlog import JobsError
 from quorumlog._values.fields import Command
+from quorumlog.celery._calls import shutdown
 from quorumlog.celery._options import _warnings
 
 NO_LEADER = JobsError("NOLEADER the cluster is down")
@@ -41,8 +43,8 @@ class StreamLink(ScriptedLink):
         self.always("XINFO GROUPS", [["name", "workers", "lag", 0]])
         self.always("XINFO CONFIG", config)
         self.policy()
-        self.always("XACK", 1)
-        self.always("XADD|XREAD|XREVRANGE|XCLAIM", _FROM_STREAMS)
+        self.always("XACK|XLEN", 1)
+        self.always("XADD|XREAD|XRANGE|XREVRANGE|XCLAIM|KEYS", _FROM_STREAMS)
         self.always("XREADGROUP (?!.*MAXCOUNT)", None)  # No task is isolated, and the consumer's history is empty.
 
     def pipeline(self, commands: Sequence[Command], not_after: float = math.inf, **options: Any) -> list[Any]:
@@ -53,6 +55,10 @@ class StreamLink(ScriptedLink):
         words = [word.decode() if isinstance(word, bytes) else str(word) for word in command]
         if words[0] == "XADD":
             return self.add(words[1], *words[words.index("*") + 1 :])
+        if words[0] == "KEYS":
+            return [name.encode() for name in fnmatch.filter(list(self.streams), words[1])]
+        if words[0] == "XRANGE":
+            return list(self.streams.get(words[1], []))
         if words[0] == "XREVRANGE":
             return self.streams[words[1]][-1:]
         if words[0] == "XCLAIM":
@@ -90,6 +96,7 @@ class CeleryTest(unittest.TestCase):
         self.addCleanup(patch.stopall)
         self.addCleanup(pools.reset)
         _warnings.clear()
+        shutdown.reset()
         self._log = logging.handlers.BufferingHandler(10_000)
         logging.getLogger().addHandler(self._log)
         self.addCleanup(logging.getLogger().removeHandler, self._log)
@@ -135,6 +142,19 @@ class CeleryTest(unittest.TestCase):
         self._threads.append(thread)
         self.addCleanup(self.stop_worker)
         until(is_ready.is_set)
+
+    def failure_of_worker(self, pool: str = "threads", **options: Any) -> str:
+        """Runs a worker that must end by itself, before it has read a task. Returns what it has logged."""
+        asynchronous.set_event_loop(None)
+        worker = self.app.WorkController(hostname="w@h", pool_cls=pool, concurrency=1, without_mingle=True, **options)
+        thread = threading.Thread(target=worker.start, daemon=True)
+        thread.start()
+        self._threads.append(thread)
+        self.addCleanup(self.stop_worker)
+        until(lambda: not thread.is_alive() or self.link.requests("XREADGROUP"))
+        self.assertEqual([], self.link.requests("XREADGROUP"))
+        self.assertNotIn(worker.exitcode, (None, 0))
+        return "\n".join(record.getMessage() for record in self._log.buffer if record.levelname == "CRITICAL")
 
     def stop_worker(self) -> None:
         state.should_stop = 0

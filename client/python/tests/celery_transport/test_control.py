@@ -52,7 +52,7 @@ class ControlTest(CeleryTest):
     def test_replies_and_events_have_no_password(self) -> None:
         self.options.update(password="own hunter2", sentinel_kwargs={"password": "hunter2"})
         self.app.conf.update(
-            broker_url="redis://:hunter2@a;redis://:hunter2@b",
+            old_url="redis://:hunter2@a;redis://:hunter2@b",
             other={"servers": ["a:1,rediss://ada:x@hunter2@b:2", "redis://a?password=hunter2"], "pw": "own hunter2"},
         )
         self.start_worker(task_events=True)
@@ -70,7 +70,12 @@ class ControlTest(CeleryTest):
         self.assertEqual("********", self.ask("stats")["broker"]["transport_options"]["password"])
         self.assertEqual("celery", self.ask("active_queues")[0]["name"])
 
-    def test_a_worker_without_the_rights_warns_once_and_runs_tasks(self) -> None:
+    def test_a_worker_that_would_miss_revocations_is_refused(self) -> None:
+        self.link.always(".*quorumlog-control:", FORBIDDEN)
+        self.assertRegex(self.failure_of_worker(), "trim on quorumlog-control:.* worker_enable_remote_control = False")
+
+    def test_without_remote_control_a_worker_without_the_rights_warns_once_and_runs_tasks(self) -> None:
+        self.app.conf.worker_enable_remote_control = False
         self.link.always(".*quorumlog-control:", FORBIDDEN)
         self.start_worker(without_mingle=False, task_events=True)
         self.link.wait_for(f"XREVRANGE {REPLIES}")

@@ -1,4 +1,4 @@
-"""Cold shutdowns and green pools. CeleryIT sends the real signal to gevent, which patches its whole process."""
+"""Cold shutdowns and blocking tasks. CeleryIT sends the real signal to gevent, which patches its whole process."""
 
 import os
 import sys
@@ -7,10 +7,10 @@ from typing import Any
 from unittest.mock import Mock, patch
 
 import celery
-from application import CeleryTest
+from application import FORBIDDEN, CeleryTest
 from billiard.einfo import ExceptionInfo
 from celery.concurrency import thread
-from celery.exceptions import Ignore
+from celery.exceptions import Ignore, Reject
 from celery.worker import state
 from scripted_link import until
 
@@ -136,31 +136,50 @@ class ColdShutdownTest(CeleryTest):
         self.assertEqual(["PENDING"], self.runs)
 
 
-class BlockingDriverTest(CeleryTest):
-    def warns(self, *, is_green: bool = True, is_installed: bool = True) -> bool:
-        self.app.conf.worker_enable_remote_control = False
-        patch.multiple(thread.TaskPool, is_green=is_green, _pool=Mock(size=1)).start()
-        patch("quorumlog.celery._pool.find_spec", return_value=Mock() if is_installed else None).start()
+class BlockingTaskTest(CeleryTest):
+    def updates(self) -> list[str]:
+        return [" ".join(each.split()[3:8]) for each in self.link.requests("MULTI XQUEUE UPDATE")]
+
+    def test_outside_prefork_a_task_may_block_for_an_hour_as_on_redis(self) -> None:
+        self.start_worker("solo")
+        self.assertEqual(["celery GROUP workers REDELIVER 3600000"], self.updates())
+
+    def test_every_step_gets_the_visibility_timeout_unless_its_queue_has_its_own(self) -> None:
+        self.options.update(priorities="lower-first", priority_steps=[3], visibility_timeout=90)
+        self.options["queues"] = {"b": {"timeout": 60}}
+        self.link.always("XINFO WAITING", ["maxpending", 0])
+        self.start_worker(queues="a,b")
+        timeouts = {"a": 90000, "a:priority-3": 90000, "b": 60000, "b:priority-3": 60000}
+        self.assertCountEqual([f"{name} GROUP workers REDELIVER {ms}" for name, ms in timeouts.items()], self.updates())
+
+    def test_a_longer_timeout_stays(self) -> None:
+        self.link.policy("redeliver", 7_200_000)
         self.start_worker()
-        return bool(self.warnings("patch_psycopg()"))
+        self.assertEqual([], self.updates())
 
-    def import_psycopg2(self, wait_callback: object) -> None:
-        sys.modules["psycopg2.extensions"] = Mock(get_wait_callback=lambda: wait_callback)
-        self.addCleanup(sys.modules.pop, "psycopg2.extensions")
+    def test_prefork_keeps_the_short_timeout(self) -> None:
+        patch("quorumlog.celery._pool.prefork", TaskPool=thread.TaskPool).start()
+        self.start_worker()
+        self.assertEqual([], self.updates())
 
-    def test_a_green_pool_warns_of_psycopg2(self) -> None:
-        self.import_psycopg2(None)
-        self.assertTrue(self.warns())
+    def test_a_worker_that_may_not_raise_the_timeout_is_refused(self) -> None:
+        self.link.always("MULTI XQUEUE UPDATE", FORBIDDEN)
+        self.assertIn("queue create celery --group workers --timeout 3600s", self.failure_of_worker())
 
-    def test_it_warns_before_psycopg2_is_imported(self) -> None:
-        self.assertTrue(self.warns())
+    def test_a_backoff_needs_a_timeout(self) -> None:
+        self.options["queues"] = {"celery": {"backoff": 60}}
+        self.assertIn('needs a "timeout" beside its "backoff"', self.failure_of_worker())
 
-    def test_the_remedy_ends_the_warning(self) -> None:
-        self.import_psycopg2(Mock())
-        self.assertFalse(self.warns())
+    def report_of_third_attempt(self) -> str:
+        self.link.policy("redeliver", 3_600_000)
+        self.link.always("XPENDING celery workers 1-0", [["1-0", "c1", 0, 3]])
+        self.task("requeue", Mock(side_effect=Reject(requeue=True)), acks_late=True).delay()
+        self.start_worker()
+        return self.link.wait_for("XNACK")
 
-    def test_there_is_no_warning_without_psycopg2(self) -> None:
-        self.assertFalse(self.warns(is_installed=False))
+    def test_a_failed_attempt_does_not_wait_for_the_raised_timeout(self) -> None:
+        self.assertIn("FAIL DELAY 120000 ", self.report_of_third_attempt())
 
-    def test_other_pools_do_not_warn(self) -> None:
-        self.assertFalse(self.warns(is_green=False))
+    def test_a_failed_attempt_waits_for_a_chosen_timeout(self) -> None:
+        self.options["queues"] = {"celery": {"timeout": 3600}}
+        self.assertNotIn("DELAY", self.report_of_third_attempt())

@@ -2,6 +2,7 @@
 
 import enum
 import json
+import re
 import time
 import warnings
 from collections import Counter
@@ -73,7 +74,7 @@ class OptionsTest(PrioritiesTest):
             self.note.apply_async(["a"], priority=3)
         self.start_worker()
         until(lambda: self.runs)
-        self.assertEqual([], self.link.requests(".*:priority-|XINFO WAITING"))
+        self.assertEqual([], self.link.requests(r".*:priority-\d|XINFO WAITING"))
 
 
 class SendingTest(PrioritiesTest):
@@ -118,6 +119,10 @@ class SendingTest(PrioritiesTest):
 
 
 class UnreadStepTest(PrioritiesTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.link.always("MULTI XACK", [1, "OK", "1-0"])
+
     def give_workers(self, streams: str) -> None:
         self.link.always(f"XINFO GROUPS ({streams})$", [["name", "workers", "lag", 0, "consumers", 1]])
 
@@ -126,12 +131,13 @@ class UnreadStepTest(PrioritiesTest):
         self.send(*tasks)
         return len(self.link.requests("XINFO GROUPS")) - before
 
-    def test_a_sender_names_a_step_that_the_workers_of_its_queue_do_not_read(self) -> None:
+    def counts(self) -> dict[str, int]:
+        return {name: len(tasks) for name, tasks in self.link.streams.items()}
+
+    def test_a_sender_avoids_a_step_that_the_workers_of_its_queue_do_not_read(self) -> None:
         self.give_workers("a|a:priority-3")
-        self.send("a0", "a3", "a6", "a6", "b6")
-        (warning,) = self.warnings("no worker")
-        self.assertRegex(warning, '^no worker reads \'a:priority-6\', .*"priority_steps" and "queues"')
-        self.assertEqual(2, len(self.link.streams["a:priority-6"]))
+        self.send("a3", "a6", "a6", "b6")
+        self.assertEqual({"a": 2, "a:priority-3": 1, "b:priority-6": 1}, self.counts())
 
     def test_a_step_is_checked_again_only_after_a_minute(self) -> None:
         self.send("a0", "a3")
@@ -139,7 +145,7 @@ class UnreadStepTest(PrioritiesTest):
         self.assertEqual(0, self.checks_while_sending("a0", "a3"))
         with patch("quorumlog.celery._queues.monotonic", lambda: time.monotonic() + 61):
             self.send("a3")
-        self.assertEqual(1, len(self.warnings("no worker reads")))
+        self.assertEqual({"a": 3, "a:priority-3": 2}, self.counts())
 
     def test_a_sender_that_may_not_read_asks_only_once(self) -> None:
         self.give_workers("a")
@@ -147,7 +153,39 @@ class UnreadStepTest(PrioritiesTest):
         self.send("a3")
         with patch("quorumlog.celery._queues.monotonic", lambda: time.monotonic() + 61):
             self.assertEqual(0, self.checks_while_sending("a3"))
-        self.assertEqual([], self.warnings("no worker"))
+        self.assertEqual({"a:priority-3": 2}, self.counts())
+
+    def moves(self, count: int) -> list[str]:
+        """Waits for so many moves, and returns the source and the target of each."""
+        until(lambda: len(self.link.requests("MULTI XACK")) >= count)
+        return sorted(
+            re.sub(r"MULTI XACK (\S+) .* XADD (\S+) .*", r"\1 \2", each) for each in self.link.requests("MULTI XACK")
+        )
+
+    def test_a_worker_moves_tasks_to_its_next_lower_step(self) -> None:
+        self.options["prefix"] = "shop:"
+        self.send("a3", "a9", "b3")
+        self.options["priority_steps"] = [5]
+        self.start_worker(queues="a")
+        self.assertEqual(["shop:a:priority-3 shop:a", "shop:a:priority-9 shop:a:priority-5"], self.moves(2))
+
+    def test_a_worker_without_priorities_moves_tasks_that_are_sent_later(self) -> None:
+        patch("quorumlog.celery._stray_steps._INTERVAL", 0.01).start()
+        with self.app.connection() as sender:
+            del self.options["priorities"]
+            self.start_worker(queues="a")
+            self.link.wait_for("KEYS")
+            self.note.apply_async(["a6"], queue="a", priority=6, connection=sender)
+        self.assertEqual(["a:priority-6 a"], self.moves(1))
+
+    def test_a_queue_that_is_only_named_like_a_step_is_left_alone(self) -> None:
+        patch("quorumlog.celery._stray_steps._INTERVAL", 0.01).start()
+        self.options["priority_steps"] = [0]
+        self.note.apply_async(["own"], queue="a:priority-1", priority=1)
+        self.link.add("a:priority-2", "to", "ada")
+        self.start_worker(queues="a")
+        self.link.wait_for_more("KEYS", 2)
+        self.assertEqual([], self.link.requests("XQUEUE OPEN a:priority"))
 
     def test_a_worker_shows_each_of_its_names_in_all_steps_before_it_reads(self) -> None:
         self.options.update(ON_RABBITMQ)
@@ -242,20 +280,15 @@ class ReadingTest(PrioritiesTest):
         self.start_worker(queues="a:priority-3")
         until(lambda: self.runs == ["a3"])
 
-    def test_a_limit_on_one_of_several_steps_is_named_once(self) -> None:
-        self.options["queues"] = {"b": {"max_in_flight": 2}}
-        self.link.always("XINFO WAITING (a|b) workers FULL", ["maxpending", 2])
-        self.link.always("XINFO WAITING a:priority-3 workers FULL", FORBIDDEN)
-        self.link.always("XINFO WAITING a:priority-9 workers FULL", ["maxpending", 0, "rate", 5])
-        self.start_worker(queues="a,b")
-        self.link.wait_for("XREADGROUP")
-        self.ask("add_consumer", queue="c")
-        self.link.wait_for("XREADGROUP .* c ")
-        expected = [
-            f"the limit of '{each}' does not cover the queue's other priorities" for each in ("a", "a:priority-9")
-        ]
-        self.assertEqual(expected, self.warnings("the limit of"))
+    def test_a_limit_that_other_steps_would_bypass_is_refused(self) -> None:
+        self.link.always("XINFO WAITING a workers FULL", ["maxpending", 0, "rate", 5])
+        self.assertIn("does not cover the queue", self.failure_of_worker(queues="a"))
+
+    def test_limits_of_the_options_of_a_further_step_or_of_all_steps_are_accepted(self) -> None:
+        self.options["queues"] = {"a": {"max_in_flight": 2}}
+        self.link.always(r"XINFO WAITING (a|b:priority-3|c\S*) workers FULL", ["maxpending", 2])
+        self.assertEqual("b3", self.run_all("b3", "a,b,c"))
 
     def test_an_outage_during_the_check_for_limits_stops_no_task(self) -> None:
-        self.link.always("XINFO WAITING", NO_LEADER)
+        self.link.once("XINFO WAITING", NO_LEADER)
         self.assertEqual("a3", self.run_all("a3", "a"))

@@ -26,26 +26,33 @@ class SettingsTest(CeleryTest):
         self.ask("ping")
         self.stop_worker()
         control = [f"quorumlog-control:shop:{name}" for name in ("celery.pidbox", "reply.celery.pidbox", "celeryev")]
-        self.assertCountEqual(["shop:celery", "shop:celery:scheduled", *control], self.link.streams)
+        self.assertCountEqual(
+            ["shop:celery", "shop:celery:scheduled", "shop:celery:bindings", *control], self.link.streams
+        )
         self.assertEqual([], self.link.requests(r".*(XINFO|XQUEUE) \w+ celery"))
         self.assertTrue(self.link.requests("MULTI XQUEUE DECLARE shop:celery MAXDELIVER 7"))
 
-    def send_with_settings_for_redis(self) -> None:
-        self.options["global_keyprefix"] = "shop"
-        self.app.conf.broker_url = "redis://unused/3"
-        self.note.delay("a")
-        self.assertEqual(["celery"], list(self.link.streams))
+    def test_the_prefixes_of_other_brokers_are_refused_even_beside_a_prefix(self) -> None:
+        for name in ("global_keyprefix", "queue_name_prefix"):
+            for options in ({name: "staging"}, {name: "staging", "prefix": "shop:"}):
+                with self.subTest(options), self.assertRaisesRegex(ValueError, f'"{name}".* its own "prefix"'):
+                    self.app.connection(transport_options=options).connect()
+        self.assertEqual([], self.link.requests(""))
 
-    def test_settings_that_kept_applications_apart_are_named_once(self) -> None:
-        self.send_with_settings_for_redis()
-        keyprefix, database = self.warnings()
-        self.assertIn("global_keyprefix", keyprefix)
-        self.assertRegex(database, "database number .*'3' of broker_url")
-
-    def test_even_an_empty_prefix_ends_the_warnings(self) -> None:
-        self.options["prefix"] = ""
-        self.send_with_settings_for_redis()
-        self.assertEqual([], self.warnings())
+    def test_settings_that_would_be_ignored_are_refused_before_any_request(self) -> None:
+        for name, value, remedy in [
+            ("broker_use_ssl", True, "rediss://"),
+            ("broker_use_ssl", {"ssl_ca_certs": "ca.crt"}, "tls_ca"),
+            ("broker_vhost", "staging", '"prefix"'),
+            ("broker_user", "ada", "broker URL"),
+            ("broker_password", "hunter2", "broker URL"),
+            ("broker_port", 6501, "broker URL"),
+        ]:
+            with self.subTest(name), self.assertRaisesRegex(ValueError, f"{name}.*{remedy}"):
+                self.app.conf[name] = value
+                self.app.connection().connect()
+            self.app.conf[name] = None
+        self.assertEqual([], self.link.requests(""))
 
     def test_a_warning_is_not_repeated_while_another_thread_logs_it(self) -> None:
         def warn_meanwhile(*arguments: object) -> None:
@@ -90,11 +97,3 @@ class SettingsTest(CeleryTest):
             start = time.monotonic()
             self.assertRaises(TimeoutError, connection.drain_events, timeout=0.25)
             self.assertGreaterEqual(time.monotonic() - start, 0.25)
-
-    def test_an_outage_does_not_switch_to_another_broker_of_broker_url(self) -> None:
-        self.app.conf.broker_url = "memory://a;memory://b"
-        self.link.once("LEVEL", NO_LEADER)
-        with self.app.connection() as connection:
-            connection.ensure_connection(max_retries=1, interval_start=0)
-            self.note.apply_async(["a"], connection=connection)
-        self.assertEqual(["celery"], list(self.link.streams))

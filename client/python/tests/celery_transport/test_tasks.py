@@ -14,6 +14,7 @@ from scripted_link import LOST_REPLY, after, until
 
 from quorumlog import JobsError
 
+SEND = "XADD celery(:scheduled)? "
 TOO_BIG = JobsError("TOOBIG a message exceeds max-entry-bytes")
 
 
@@ -125,7 +126,7 @@ class TasksTest(CeleryTest):
 
     def start_chain(self, error: JobsError) -> Any:
         result = (self.note.si("first") | self.note.si("second")).delay()
-        self.link.always("XADD celery", error)
+        self.link.always(SEND, error)
         self.start_worker()
         return result
 
@@ -134,7 +135,7 @@ class TasksTest(CeleryTest):
         until(lambda: self.warnings("waits until the cluster is back"))
         self.link.recover()
         until(lambda: self.runs == ["first", "second"])
-        self.assertEqual(2, len(set(self.link.requests("XADD celery"))))
+        self.assertEqual(2, len(set(self.link.requests(SEND))))
 
     def test_a_successor_outlasts_the_time_in_which_a_repeat_is_safe(self) -> None:
         patch("quorumlog._producer.producer_names._LONGEST_REQUEST", 99.9).start()
@@ -175,7 +176,7 @@ class TasksTest(CeleryTest):
             self.runs.append(error)
 
         result = signature.on_error(on_error.s()).delay()
-        self.link.always("XADD celery", reply)
+        self.link.always(SEND, reply)
         self.start_worker()
         self.assertRegex(self.link.wait_for("XACK|XNACK"), "^XACK")
         self.stop_worker()
@@ -189,14 +190,14 @@ class TasksTest(CeleryTest):
 
     def test_a_successor_that_is_too_large_also_fails_the_tasks_after_it(self) -> None:
         result = (self.note.si("first") | self.note.si("second") | self.note.si("third")).delay()
-        self.link.always("XADD celery", TOO_BIG)
+        self.link.always(SEND, TOO_BIG)
         self.start_worker()
         self.link.wait_for("XACK")
         self.assertEqual(["FAILURE"] * 3, [result.parent.parent.state, result.parent.state, result.state])
 
     def test_a_refused_callback_fails_the_attempt_and_calls_no_error_callback(self) -> None:
         result = self.note.apply_async(["first"], link=self.note.si("next"), link_error=self.note.si("error"))
-        self.link.once("XADD celery", FORBIDDEN)
+        self.link.once(SEND, FORBIDDEN)
         self.start_worker()
         self.assert_fails_its_attempt("NOPERM")
         self.assertEqual(("PENDING", 1), (result.state, len(self.link.streams["celery"])))
@@ -233,7 +234,7 @@ class TasksTest(CeleryTest):
 
     def test_a_task_can_handle_a_refusal_itself(self) -> None:
         result = self.task("send", lambda task: self.assertRaises(OperationalError, self.note.delay, "a")).delay()
-        self.link.always("XADD celery", FORBIDDEN)
+        self.link.always(SEND, FORBIDDEN)
         self.start_worker()
         self.link.wait_for("XACK")
         self.assertEqual("SUCCESS", result.state)
@@ -252,7 +253,7 @@ class TasksTest(CeleryTest):
 
     def assert_fails_before_its_time_limit(self, **limits: float) -> None:
         result = (self.note.si("first") | self.note.si("second")).delay()
-        self.link.always("XADD celery", NO_LEADER)
+        self.link.always(SEND, NO_LEADER)
         # The threads pool stands in for one that enforces time limits.
         patch("quorumlog.celery._pool.prefork", TaskPool=thread.TaskPool).start()
         self.start_worker("threads", 1, **limits)

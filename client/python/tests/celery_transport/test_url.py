@@ -49,31 +49,43 @@ class UrlTest(CeleryTest):
         until(lambda: self.runs == ["old"])
         self.assertEqual(1, len(self.link.undelivered["new:celery"]))
 
-    def test_options_override_the_url_and_variables_complete_it(self) -> None:
-        self.options.update(prefix="", user=None)
+    def test_options_and_variables_complete_the_url(self) -> None:
+        self.options.update(prefix="shop:", user=None)
         with patch.dict(os.environ, QUORUMLOG_SERVERS="b:2", QUORUMLOG_PASSWORD="hunter2"):
-            self.assertEqual(f"{SCHEME}://ada:**@a:1", self.shown(f"{SCHEME}://ada@a:1?prefix=shop:"))
-            self.assertEqual(f"{SCHEME}://:**@b:2", self.shown(f"{SCHEME}://"))
+            self.assertEqual(f"{SCHEME}://ada:**@a:1?prefix=shop:", self.shown(f"{SCHEME}://ada@a:1?prefix=shop:"))
+            self.assertEqual(f"{SCHEME}://:**@b:2?prefix=shop:", self.shown(f"{SCHEME}://"))
 
-    def test_with_the_option_servers_the_url_only_selects_the_transport(self) -> None:
+    def test_a_purge_is_refused_if_an_option_contradicts_its_url(self) -> None:
+        url = f"{SCHEME}://ada:hunter2@127.0.0.1:2?prefix=staging:"
+        for name, value in {"servers": "127.0.0.1:1", "prefix": "", "user": "bob", "password": "hunter3"}.items():
+            self.options.clear()
+            self.options[name] = value
+            # This is how celery -b passes its URL.
+            with self.subTest(name), patch.dict(os.environ, CELERY_BROKER_URL=url):
+                with self.assertRaisesRegex(ValueError, f'both set "{name}"') as raised:
+                    self.app.control.purge(self.app.connection_for_write())
+                self.assertNotIn("hunter", str(raised.exception))
+        self.assertEqual([], self.link.requests(""))
+
+    def test_a_url_without_a_host_completes_the_option_servers(self) -> None:
         self.options["servers"] = "b:2"
-        self.assertEqual(f"{SCHEME}://b:2", self.shown(f"{SCHEME}s://ada:hunter2@a:1?prefix=shop:&other=1"))
-        self.assertEqual(1, len(self.warnings("remove that option")))
+        self.assertEqual(f"{SCHEME}://b:2?prefix=shop:", self.shown(f"{SCHEME}://?prefix=shop:"))
 
-    def test_a_database_is_no_prefix(self) -> None:
-        self.assertEqual(f"{SCHEME}://a:1", self.shown(f"{SCHEME}://a:1/3"))
-        self.assertEqual(1, len(self.warnings("database number")))
+    def test_a_database_is_refused_even_beside_a_prefix(self) -> None:
+        for url in (f"{SCHEME}://a:1/3", f"{SCHEME}://a:1/3?prefix=shop:"):
+            self.assertRaisesRegex(ValueError, 'database number 3 .* its own "prefix"', self.link_of, url)
 
-    def test_the_banner_has_the_real_address_and_not_another_brokers(self) -> None:
-        self.options.update(servers="a:1,b:2", prefix="shop:")
-        self.app.conf.update(broker_transport="quorumlog.celery:Transport", broker_url="rediss://ada:hunter2@old")
-        self.assertEqual(f"{SCHEME}://a:1?servers=b:2&prefix=shop:", self.app.connection().as_uri())
-        self.assertEqual([], self.warnings())
-
-    def test_a_memory_url_warns_of_real_tasks(self) -> None:
-        self.app.conf.update(broker_transport="quorumlog.celery:Transport", broker_url="memory://")
-        self.note.delay("a")
-        self.assertEqual(1, len(self.warnings("real tasks")))
+    def test_beside_broker_transport_the_url_of_another_broker_is_refused(self) -> None:
+        self.options["servers"] = "a:1,b:2"
+        self.app.conf.broker_transport = "quorumlog.celery:Transport"
+        self.assertEqual(f"{SCHEME}://a:1?servers=b:2", self.app.connection().as_uri())
+        self.app.conf.broker_url = "memory://"
+        self.assertRaisesRegex(ValueError, "remove broker_transport", self.note.delay, "a")
+        for url in ("rediss://ada:hunter2@old/3", "amqp://old", "memory://a;memory://b", "old"):
+            with self.subTest(url), self.assertRaisesRegex(ValueError, "remove broker_transport") as raised:
+                self.note.apply_async(["a"], connection=self.app.connection(url))
+            self.assertNotIn("hunter2", str(raised.exception))
+        self.assertEqual([], self.link.requests(""))
 
     def test_nothing_prints_the_password(self) -> None:
         url = f"{SCHEME}://ada:hunter2%2F@hunter2@a:1?servers=b:2"

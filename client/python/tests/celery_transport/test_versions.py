@@ -41,15 +41,13 @@ class VersionsTest(CeleryTest):
         (reason,) = (record.getMessage() for record in self._log.buffer if record.levelname == "CRITICAL")
         return reason
 
-    def test_before_5_4_a_producer_warns_once_and_a_worker_is_refused_with_the_same_text(self) -> None:
+    def test_before_5_4_a_producer_sends_and_a_worker_is_refused(self) -> None:
         self.pretend("5.3.6", "5.3.7")
         for _ in range(2):
             with self.app.connection() as connection:
                 self.note.apply_async(["a"], connection=connection)
         self.assertEqual(2, len(self.link.streams["celery"]))
-        (warning,) = self.warnings()
-        self.assertIn(f"{SUPPORTED}, and this is Celery 5.3.6", warning)
-        self.assertEqual(warning, self.refusal())
+        self.assertIn(f"{SUPPORTED}, and this is Celery 5.3.6", self.refusal())
         self.assertEqual([], self.link.requests("XREADGROUP"))
 
     def test_a_worker_of_another_broker_is_not_refused(self) -> None:

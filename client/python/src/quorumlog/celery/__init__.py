@@ -12,10 +12,11 @@ from ._versions import explaining_failed_imports
 __all__ = ["Transport"]
 
 with explaining_failed_imports():
-    from . import _backports, _bootstep, _passwords
+    from . import _backports, _beat, _bootstep, _passwords
     from ._channel import Channel as Channel
     from ._transport import Transport
 
     _backports.install()
+    _beat.install()
     _bootstep.install()
     _passwords.install()

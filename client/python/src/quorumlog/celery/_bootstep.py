@@ -62,19 +62,28 @@ class Quorumlog(bootsteps.StartStopStep):  # type: ignore[misc]
         mingle = consumer.blueprint[Mingle.name]
         mingle.sync = functools.partial(self._mingle, mingle.sync)
 
-    def start(self, consumer: Any) -> None:
-        self._pool.warn_of_blocking_driver()
-
     def close(self, consumer: Any) -> None:
         shutdown.begin()
 
     def _connect(self, connect: Callable[[], Any]) -> Any:
         caller.set("worker")
         connection = connect()
+        if self._consumer.app.conf.worker_enable_remote_control:
+            self._require_commands(connection.transport)
         deliveries = connection.default_channel.deliveries
         deliveries.pool = self._pool
         deliveries.marks_redeliveries = self._consumer.app.conf.worker_deduplicate_successful_tasks
         return connection
+
+    def _require_commands(self, transport: Any) -> None:
+        """A worker that can't read commands would run the tasks that are revoked."""
+        stream = transport.options.broadcast_stream(self._consumer.app.control.mailbox.exchange.name)
+        try:
+            transport.link.ask("XLEN", stream)
+        except JobsError as error:
+            if error.kind == "forbidden":
+                remedy = "grant them, or set worker_enable_remote_control = False, with which revoke has no effect"
+                _refuse(f"{transport.options.missing_rights()}; {remedy}")
 
     def _call_at(self, call_at: Callable[..., Any], eta: Any, fun: Any, args: Any = (), *more: Any, **rest: Any) -> Any:
         """A task has waited for its ETA in the cluster. In the timer, it would take no slot, so tasks would pile up."""

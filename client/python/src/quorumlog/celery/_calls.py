@@ -17,7 +17,7 @@ from .._connection.link import T, back_off
 from .._values.errors import JobsError, has_code, is_retriable
 from .._values.log import log
 
-Caller = Literal["application", "worker", "task with acks_late"]
+Caller = Literal["application", "beat", "worker", "task with acks_late"]
 caller: ContextVar[Caller] = ContextVar("caller", default="application")
 # The monotonic time from which the current task repeats no call, because its time limit is near.
 give_up_at = ContextVar("give_up_at", default=math.inf)
@@ -78,15 +78,16 @@ def celery_errors(*, sends_task: bool = False) -> Iterator[None]:
 
 
 def outlasts(error: JobsError) -> bool:
-    """Returns whether the caller waits beyond its timeout. It can't wait for room, because only workers make room."""
+    """Returns whether the caller waits beyond its timeout. A worker can't wait for room, because workers make room."""
     is_waiting = caller.get() != "application" and time.monotonic() < give_up_at.get()
-    return error.kind == "unavailable" and is_waiting and not shutdown.has_begun()
+    is_passing = error.kind == "unavailable" or (error.kind == "full" and caller.get() == "beat")
+    return is_passing and is_waiting and not shutdown.has_begun()
 
 
 def retry_through_outage(
     retry: Callable[..., T], attempt: Callable[[], T], on_failure: Callable[[JobsError], object] = lambda error: None
 ) -> T:
-    """Extends `Link.retry`, so that a worker goes on after the timeout."""
+    """Extends `Link.retry`, so that a worker and beat go on after the timeout."""
 
     def on_early_failure(error: JobsError) -> None:
         on_failure(error)
@@ -98,7 +99,7 @@ def retry_through_outage(
     except JobsError as error:
         if not is_retriable(error) or not outlasts(error):
             raise
-        log.warning("a call of this worker waits until the cluster is back: %s", error)
+        log.warning("a call waits until the cluster is back: %s", error)
     failures = itertools.count(1)
     while True:
         back_off(next(failures))

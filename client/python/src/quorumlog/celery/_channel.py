@@ -8,6 +8,7 @@ from kombu.utils import json
 
 from .._values.errors import JobsError
 from .._worker.report import COMPLETE, Report
+from ._bindings import Binding, Bindings
 from ._calls import celery_errors
 from ._deliveries import Deliveries
 from ._options import Options, is_command
@@ -25,6 +26,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         super().__init__(connection, **options)
         self._options: Options = connection.options
         self._queues: Queues = connection.queues
+        self._bindings: Bindings = connection.bindings
         self.deliveries = Deliveries(self)
         self.subscriptions = Subscriptions(self, connection.link, self._options)
 
@@ -69,12 +71,18 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             raise OperationalError(UNSUPPORTED)
         needs_route = "task" in message["headers"] or (exchange and kind != "topic")
         with celery_errors(sends_task=True):
-            if needs_route and not any(self._lookup(exchange, routing_key)):
+            queues = self._route(exchange, routing_key)
+            if needs_route and not any(queues):
                 raise JobsError(f"no queue is bound to exchange {exchange!r} with the key {routing_key!r}")
-            super().basic_publish(message, exchange, routing_key, **options)
+            self._inplace_augment_message(message, exchange, routing_key)
+            for queue in queues:
+                self._queues.send(queue, message)
 
-    def _put(self, queue: str, message: dict[str, Any], **options: Any) -> None:
-        self._queues.send(queue, message)
+    def _route(self, exchange: str, routing_key: str) -> list[str]:
+        """The sender's own queues count even if no worker has stored their bindings yet."""
+        stored = self._bindings.of(exchange) if exchange else []
+        queues = {binding.queue for binding in stored if binding.matches(routing_key)}
+        return sorted(queues.union(self._lookup(exchange, routing_key)))
 
     def _broadcast(self, message: dict[str, Any], exchange: str, routing_key: str) -> None:
         if not is_command(exchange):
@@ -91,8 +99,22 @@ class Channel(virtual.Channel):  # type: ignore[misc]
             return
         if no_ack:
             raise OperationalError("quorumlog needs acknowledgments, so no_ack is not supported")
+        with celery_errors():
+            self._store_bindings(queue)
+            if self.deliveries.pool and not self.deliveries.pool.has_processes:
+                self._queues.allow_blocking_tasks(queue)
         self.deliveries.stop_reading()
         super().basic_consume(queue, no_ack, callback, consumer_tag, **options)
+
+    def _store_bindings(self, queue: str) -> None:
+        for exchange, key, arguments in self.state.queue_bindings(queue):
+            binding = Binding(*self.typeof(exchange).prepare_bind(queue, exchange, key, arguments))
+            try:
+                self._bindings.add(exchange, binding)
+            except JobsError:
+                # Celery makes up such a binding for a plain queue, and sends to it by name, so it needs no right.
+                if not queue == exchange == key:
+                    raise
 
     def basic_cancel(self, consumer_tag: str) -> None:
         if consumer_tag in self._consumers:

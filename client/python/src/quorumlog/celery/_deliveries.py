@@ -25,10 +25,13 @@ from .._worker.report import COMPLETE, RELEASE, Report
 from .._worker.threads import spawn
 from ._calls import shutdown
 from ._pool import Pool
+from ._stray_steps import StraySteps
 
 _UNLIMITED_PREFETCH = 1000
 _CLOSING_TIME = 5
 _SHUTDOWN_CHECK = 1
+_FIRST_BACKOFF_MS = 30_000  # These are the defaults of a queue.
+_LONGEST_BACKOFF_MS = 600_000
 
 
 def _end_run(ledger: Ledger, held: HeldJob, report: Report) -> None:
@@ -45,6 +48,11 @@ def _rejection(cause: str, error: Exception) -> Report:
     return Report("reject", reason=f"{cause}: {describe(error)}", stack=stack_of(error))
 
 
+def _with_usual_backoff(report: Report, attempt: int, random: float) -> Report:
+    """A queue's timeout is also its wait before a retry, which must not grow because tasks may block."""
+    return report._replace(delay_ms=min(_FIRST_BACKOFF_MS << (attempt - 1), _LONGEST_BACKOFF_MS))
+
+
 class Deliveries:
     """Any thread may report a task. Only Celery's loop receives them."""
 
@@ -57,7 +65,8 @@ class Deliveries:
         # With their reading threads. If the queues change, the earlier receivers still renew their tasks.
         self._receivers: dict[Receiver, threading.Thread] = {}
         self._current: Receiver | None = None
-        self._queue_of: dict[str, str] = {}  # Celery's names for the streams of the current receiver.
+        self._stray_steps: StraySteps | None = None
+        self._queue_of: dict[str, str] = {}  # Celery's names for the streams of all receivers.
         self._arrived: deque[tuple[Receiver, HeldJob]] = deque()
         self._terminated: dict[str, int] = {}  # The processes of the tasks that were told to stop, by delivery tag.
         self._lock = threading.RLock()  # It guards the following fields, and the number of slots.
@@ -105,14 +114,15 @@ class Deliveries:
         queues, options = self._transport.queues, self._transport.options
         names = list(self._channel._active_queues)
         steps = [step for name in names for step in queues.declared(name).values()]
-        self._queue_of = {stream: name for name in names for stream in options.streams(name).values()}
+        self._queue_of |= {stream: name for name in names for stream in options.streams(name).values()}
         receiver = Receiver(steps, ledger, options.read_order(names))
-        receiver.policies.before_first_read = functools.partial(queues.warn_of_limits, names)
-        # A sender warns of a step that has no consumer.
+        receiver.policies.before_first_read = functools.partial(queues.refuse_partial_limits, names)
+        # A sender avoids a step that has no consumer.
         receiver.fetcher.presence.shows_new_names_at_once = len(steps) > len(names)
         receiver.start()
         reader = spawn("reader", lambda: receiver.repeat(read, lambda: ledger.is_closing))
         self._receivers[receiver] = reader
+        self._stray_steps = StraySteps(self._transport.jobs, options, names)
         return receiver
 
     def _learn_attempts(self, receiver: Receiver) -> None:
@@ -131,6 +141,8 @@ class Deliveries:
         if self._current and self._pid == os.getpid():
             self._current.ledger.close()
             self._current = None
+            if self._stray_steps:
+                self._stray_steps.stop()
             while self._arrived:
                 receiver, held = self._arrived.popleft()
                 _end_run(receiver.ledger, held, RELEASE)
@@ -199,7 +211,13 @@ class Deliveries:
                 # Without acks_late, the task is only starting. The loop adds the slot again once the pool has room.
                 receiver.ledger.resize(receiver.ledger.slots - 1)
             self._channel.qos.ack(tag)
+            if report.kind == "fail" and self._has_raised_timeout(receiver, held.queue):
+                report = report._replace(for_attempt=_with_usual_backoff)
             _end_run(receiver.ledger, held, report)
+
+    def _has_raised_timeout(self, receiver: Receiver, stream: str) -> bool:
+        timeout = receiver.policies.by_queue[stream].timeout
+        return bool(self._transport.options.is_raised_timeout(self._queue_of[stream], timeout))
 
     @contextlib.contextmanager
     def confirming_report(self, tag: str) -> Iterator[None]:
@@ -238,3 +256,5 @@ class Deliveries:
         for receiver, reader in self._receivers.items():
             reader.join(max(0, deadline - time.monotonic()))
             receiver.finish(deadline)
+        if self._stray_steps:
+            self._stray_steps.thread.join(max(0, deadline - time.monotonic()))

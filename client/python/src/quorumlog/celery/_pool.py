@@ -1,11 +1,9 @@
 """What the transport needs to know about the pool of a Celery worker."""
 
 import math
-import sys
 import time
 import weakref
 from collections.abc import Callable
-from importlib.util import find_spec
 from typing import Any
 
 from celery.concurrency import prefork, solo
@@ -15,16 +13,8 @@ from celery.worker import state
 
 from ._backports import cancel_without_retry, greenlets
 from ._calls import is_told_to_stop
-from ._options import warn_once
 
 _pools: "weakref.WeakSet[Pool]" = weakref.WeakSet()
-
-
-def _has_blocking_psycopg2() -> bool:
-    if extensions := sys.modules.get("psycopg2.extensions"):
-        return extensions.get_wait_callback() is None
-    # SQLAlchemy imports it only on first use.
-    return "psycopg2" not in sys.modules and find_spec("psycopg2") is not None
 
 
 class Pool:
@@ -36,14 +26,6 @@ class Pool:
         self.canceled_at = math.inf
         self.terminated_requests: weakref.WeakSet[Any] = weakref.WeakSet()
         _pools.add(self)
-
-    def warn_of_blocking_driver(self) -> None:
-        if self._pool.is_green and _has_blocking_psycopg2():
-            warn_once(
-                "psycopg2 blocks this whole worker during a query, so if one outlasts the queue's timeout, all running "
-                "tasks with acks_late can run twice; call psycogreen's patch_psycopg() before the worker starts, "
-                "or use the prefork or threads pool"
-            )
 
     def room(self) -> int:
         """Returns how many more tasks can start now."""

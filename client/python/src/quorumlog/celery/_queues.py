@@ -1,6 +1,5 @@
 """Declares, fills and purges the queues of tasks. Their names here are Celery's, without the prefix."""
 
-import contextlib
 import math
 import warnings
 from collections.abc import Iterable
@@ -12,12 +11,13 @@ from kombu.utils import json
 
 from .._client.jobs import Jobs
 from .._client.queue import Queue
+from .._connection.link import checked
 from .._setup.setup import Policy
 from .._values.errors import JobsError, SendError
-from .._values.fields import Command, as_map, scheduled_stream
+from .._values.fields import Command, as_map, scheduled_stream, with_units
 from .._values.log import log
 from ._calls import TaskTooLargeError, outlasts
-from ._options import Options, warn_once
+from ._options import Options
 from ._priorities import step_of
 
 _LARGEST_ENTRY = 16 << 20  # The highest value of max-entry-bytes.
@@ -30,6 +30,7 @@ class Queues:
         self._options = options
         self._declared: dict[str, dict[int, Queue]] = {}
         self._next_check: dict[str, float] = {}  # When to ask again whether a step has workers, by stream.
+        self._is_unread: dict[str, bool] = {}
 
     def declared(self, name: str) -> dict[int, Queue]:
         """Returns the queue's steps."""
@@ -39,25 +40,49 @@ class Queues:
             self._declared[name] = {step: self._jobs.declare(streams[step], **arguments) for step in streams}
         return self._declared[name]
 
+    def allow_blocking_tasks(self, name: str) -> None:
+        """Outside the prefork pool, a task can block the renewals. The timeout must allow that for as long as Redis."""
+        timeout = self._options.blocking_timeout(name)
+        groups = {step.name: step._group for step in self.declared(name).values()}
+        for policy in self._jobs._link.retry(lambda: self._jobs._setup.policies(groups)):
+            if policy.timeout < timeout:
+                self._raise_timeout(policy, timeout)
+
+    def _raise_timeout(self, policy: Policy, timeout: float) -> None:
+        try:
+            self._jobs.declare(policy.queue, group=policy.group, timeout=timeout, update=True)
+        except JobsError as error:
+            remedy = f"queue create {policy.queue} --group {policy.group} --timeout {with_units(timeout)}"
+            raise JobsError(
+                f"a task that blocks this pool for {with_units(policy.timeout)} would run twice, and the worker can't "
+                f"raise the queue's timeout ({error}); use the prefork pool, or run: {remedy}"
+            ) from error
+
     def size(self, name: str) -> int:
-        replies = self._try_all([["XINFO", "GROUPS", stream] for stream in self._options.streams(name).values()])
+        """A step that can't be read counts as empty. A producer, for example, may lack the right."""
+        commands: list[Command] = [["XINFO", "GROUPS", stream] for stream in self._options.streams(name).values()]
+        try:
+            replies = [reply for reply in self._jobs._link.call_all(commands) if not isinstance(reply, JobsError)]
+        except JobsError:
+            return 0
         return sum(max((int(as_map(group)["lag"]) for group in groups), default=0) for groups in replies)
 
-    def warn_of_limits(self, names: Iterable[str], policies: list[Policy]) -> None:
-        """An operator's limit is on one step, so the tasks in the other steps would exceed it unnoticed."""
-        steps = [self._options.streams(name).values() for name in names]
-        streams = [stream for of_queue in steps if len(of_queue) > 1 for stream in of_queue]
-        replies = self._try_all([["XINFO", "WAITING", stream, policies[0].group, "FULL"] for stream in streams])
-        for stream, waiting in zip(streams, map(as_map, replies), strict=True):
-            if waiting.get("rate") or waiting.get("maxpending"):
-                warn_once(f"the limit of {stream!r} does not cover the queue's other priorities")
-
-    def _try_all(self, commands: list[Command]) -> list[Any]:
-        """A failed request has an empty reply. A producer, for example, may lack the right to read."""
-        if commands:
-            with contextlib.suppress(JobsError):
-                return [[] if isinstance(reply, JobsError) else reply for reply in self._jobs._link.call_all(commands)]
-        return [[] for _ in commands]
+    def refuse_partial_limits(self, names: Iterable[str], policies: list[Policy]) -> None:
+        """An operator's limit on a queue is only on step 0, so the tasks in the other steps would exceed it."""
+        for name in names:
+            streams = list(self._options.streams(name).values())
+            if len(streams) == 1:
+                continue
+            replies = self._jobs._link.call_all(
+                [["XINFO", "WAITING", each, policies[0].group, "FULL"] for each in streams]
+            )
+            states = [as_map(checked(reply)) for reply in replies]
+            are_limited = [bool(state.get("rate") or state.get("maxpending")) for state in states]
+            if are_limited[0] and not all(are_limited):
+                raise JobsError(
+                    f"the limit of {streams[0]!r} does not cover the queue's other priorities; remove it, or also set "
+                    'it in the transport option "queues", which turns off the priorities of that queue'
+                )
 
     def send(self, name: str, message: dict[str, Any]) -> None:
         if message["properties"].get("priority") and (reason := self._options.why_priorities_are_ignored(name)):
@@ -75,6 +100,8 @@ class Queues:
     def _send_once(self, name: str, message: dict[str, Any]) -> None:
         steps = self.declared(name)
         target = steps[step_of(message["properties"].get("priority"), steps)]
+        if target is not steps[0] and self._lacks_workers(target.name, steps[0].name):
+            target = steps[0]
         fields = {"data": json.dumps(message)}
         size = len(fields["data"])
         if size > _LARGEST_ENTRY:  # A node disconnects the sender of a huge request, which would look like an outage.
@@ -85,22 +112,20 @@ class Queues:
             target.send_at(due if due.tzinfo else due.replace(tzinfo=timezone.utc), fields)
         else:
             target.send(fields)
-        if target is not steps[0] and monotonic() >= self._next_check.get(target.name, -math.inf):
-            self._warn_if_unread(steps[0].name, target.name)
 
-    def _warn_if_unread(self, queue: str, step: str) -> None:
-        """Workers with other options read only step 0. They can't notice that, because they don't know the step."""
-        replies = self._try_all([["XINFO", "GROUPS", queue], ["XINFO", "GROUPS", step]])
-        if not all(replies):  # Each further request without the right would add a refusal to the node's log.
-            self._next_check[step] = math.inf
-            return
-        self._next_check[step] = monotonic() + _CHECK_INTERVAL
-        is_queue_read, is_step_read = (any(as_map(group).get("consumers") for group in groups) for groups in replies)
-        if is_queue_read and not is_step_read:
-            warn_once(
-                f"no worker reads {step!r}, so its tasks wait; give the workers of {queue!r} and the senders the same "
-                'transport options "priorities", "priority_steps" and "queues"'
-            )
+    def _lacks_workers(self, step: str, queue: str) -> bool:
+        """Returns whether the queue has workers, but the step has none. Without the rights, they can't even see it."""
+        if monotonic() >= self._next_check.get(step, -math.inf):
+            link = self._jobs._link
+            replies = link.retry(lambda: link.call_all([["XINFO", "GROUPS", queue], ["XINFO", "GROUPS", step]]))
+            if any(isinstance(reply, JobsError) for reply in replies):
+                self._next_check[step] = math.inf  # Each further request would add a refusal to the node's log.
+                self._is_unread[step] = False
+            else:
+                are_read = [any(as_map(group).get("consumers") for group in groups) for groups in replies]
+                self._next_check[step] = monotonic() + _CHECK_INTERVAL
+                self._is_unread[step] = are_read == [True, False]
+        return self._is_unread[step]
 
     def purge(self, name: str) -> int:
         return sum(map(self._purge_step, self.declared(name).values()))

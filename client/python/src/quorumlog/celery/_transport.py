@@ -16,6 +16,7 @@ from kombu.transport import virtual
 
 from .._values.errors import JobsError, is_retriable
 from . import _versions
+from ._bindings import Bindings
 from ._broadcaster import Broadcaster
 from ._calls import retry_through_outage
 from ._channel import Channel
@@ -38,6 +39,7 @@ def _is_asked_to_connect() -> bool:
 
 class Transport(virtual.Transport):  # type: ignore[misc]
     Channel = Channel
+    can_parse_url = True  # kombu then passes any URL on unchanged, and calls as_uri.
     driver_type = driver_name = "quorumlog"
     connection_errors = (*virtual.Transport.connection_errors, ConnectionError)
     default_connection_params: dict[str, Any] = {}  # Otherwise, kombu warns of a missing broker_url.
@@ -49,19 +51,15 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 
     def __init__(self, client: Any, **options: Any) -> None:
         super().__init__(client, **options)
-        if warning := _versions.too_old() or _versions.untested():
+        if warning := _versions.untested():
             warn_once(warning)
         self.options = Options(client)
-        # During an outage, kombu would switch to the next entry of broker_url, and so to the former broker.
-        client.alt = []
-        client.cycle = None
-        # This makes kombu call as_uri. On the class, it would also keep kombu from finding another URL's database.
-        self.can_parse_url = True
         self.jobs = self.options.new_client()
         self.link = self.jobs._link
         # The waiting must happen inside the producer, whose repeats add no task twice.
         self.link.retry = functools.partial(retry_through_outage, self.link.retry)  # type: ignore[method-assign]
         self.queues = Queues(self.jobs, self.options)
+        self.bindings = Bindings(self.link, self.options.prefix)
         self.broadcaster = Broadcaster(self.link, self.options)
         self._woken = threading.Event()
         self._waker: socket.socket | None = None

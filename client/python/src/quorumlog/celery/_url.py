@@ -20,6 +20,21 @@ _URL = re.compile(
 )
 
 
+def not_apart(setting: str) -> str:
+    return (
+        f"quorumlog does not support {setting}, so applications would take each other's tasks; "
+        'remove it, and give each application its own "prefix", as in ?prefix=shop: in the broker URL'
+    )
+
+
+def refuse_foreign_url(connection: Any) -> None:
+    if connection.hostname not in (None, "", "localhost"):  # The last is kombu's default.
+        raise ValueError(
+            "the setting broker_transport selects quorumlog, but the broker URL is for another broker; remove "
+            f"broker_transport, and select quorumlog only with a URL such as {_TRANSPORT}+redis://host:6500"
+        )
+
+
 def refuse_exposed_password(connection: Any) -> None:
     if ":" in connection.uri_prefix and re.search(r"://[^:]*:.+@", connection.hostname):
         raise ValueError(
@@ -27,8 +42,8 @@ def refuse_exposed_password(connection: Any) -> None:
         )
 
 
-def parse_url(connection: Any) -> tuple[dict[str, Any], str | None]:
-    """Returns the options and the database number in the URL with which a connection has selected this transport."""
+def parse_url(connection: Any) -> dict[str, Any]:
+    """Returns the options in the URL with which a connection has selected this transport."""
     url = _URL.fullmatch(connection.hostname.strip())
     if not url or len(connection.alt) > 1:
         raise ValueError(
@@ -36,6 +51,8 @@ def parse_url(connection: Any) -> tuple[dict[str, Any], str | None]:
             "?servers=host:port,host:port&prefix=shop: in which special characters, as in a password, "
             "are percent-encoded"
         )
+    if int(url["database"] or 0):
+        raise ValueError(not_apart(f"the database number {url['database']} in the broker URL"))
     options = _parse_query(url["query"] or "")
     hosts = [unquote(url["host"]), *options.get("servers", "").split(",")]
     options["servers"] = [f"{url['scheme']}://{host.strip()}" for host in hosts if host]
@@ -43,7 +60,7 @@ def parse_url(connection: Any) -> tuple[dict[str, Any], str | None]:
         raise ValueError("a broker URL with rediss:// needs a host")
     user, _, password = (url["login"] or "").partition(":")
     options.update(user=unquote(user), password=unquote(password))
-    return options, url["database"]
+    return options
 
 
 def _parse_query(query: str) -> dict[str, Any]:

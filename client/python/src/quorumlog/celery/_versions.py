@@ -29,7 +29,7 @@ def _installed() -> str:
 
 
 def too_old() -> str | None:
-    """Returns why no worker may start. Sending needs none of the worker's hooks, so a producer only warns."""
+    """Returns why no worker may start. Sending needs none of the worker's hooks."""
     if _series(celery) < _OLDEST:
         return f"{_installed()}, which is too old to run a worker; {_REMEDY}"
     return None

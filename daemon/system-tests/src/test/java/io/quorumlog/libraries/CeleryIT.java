@@ -96,7 +96,8 @@ final class CeleryIT extends Scenarios {
         assertEquals(Collections.nCopies(3, "Celery has rejected the task"), values(dead, "dead-letter-reason"));
         awaitPending();
         assertEquals("aabbfffffqqqr", String.join("", started(worker)));
-        assertFinds("redeliver, 30000, .*" + other + ":dead", redis("XINFO CONFIG", other, "workers"));
+        final int least = pool.equals("prefork") ? 30_000 : HOUR;
+        assertFinds("redeliver, " + least + ", .*" + other + ":dead", redis("XINFO CONFIG", other, "workers"));
     }
 
     /** In celery#3802, #4002 and #9492, a shutdown doubled tasks. In #8875, it hid them until their timeout. */
@@ -319,6 +320,25 @@ final class CeleryIT extends Scenarios {
         assertEquals(List.of("5", "0", "9"), worker.await("end", 3));
         stop(worker);
         assertAdded(3);
+    }
+
+    @Test
+    void aTaskReachesAStepAndAQueueThatOnlyOneSideKnows() {
+        final String binding = "'task_queues': {'%s': {'exchange': '%s', 'routing_key': 'paid'}}";
+        usePriorities();
+        final Driver app = celery();
+        app.call("late.apply_async(['stray'], priority=6)");
+        settings = binding.formatted(queue, queue + "-events");
+        final Driver first = celery("--quiet", "worker", "--without-mingle", "-P", "solo", "-Q", queue);
+        settings = binding.formatted(other, queue + "-events");
+        final Driver second = celery("--quiet", "worker", "--without-mingle", "-P", "solo", "-Q", other);
+        first.await("end stray");
+        second.await("ready");
+        app.call("late.apply_async(['both'], exchange=QUEUE + '-events', routing_key='paid')");
+        first.await("end both");
+        second.await("end both");
+        assertEquals(List.of("both", "both", "stray"), started(first, second));
+        assertEquals(0L, redis("XLEN", queue + ":priority-6"));
     }
 
     /** In kombu#2026, a task that was given back became the most urgent. */
