@@ -1,6 +1,7 @@
 package io.quorumlog.job;
 
 import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.stream.IdmpOptions;
 import io.quorumlog.command.stream.Replacement;
@@ -10,6 +11,7 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
+import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.JobId;
 import io.quorumlog.stream.JobRow;
@@ -63,6 +65,9 @@ final class JobAddCommand extends JobWriteCommand {
 
     @Override
     Step plan(final Request request, final JobQueue queue) {
+        if (submission.predecessor > 0 && streams.level() < Level.NEWEST) {
+            return refuse(LevelMessages.needs("AFTER", Level.NEWEST, streams.level()));
+        }
         token = submission.token(request);
         final StreamId remembered = new StreamId();
         if (token != null && streams.idmp().find(token, remembered)) {

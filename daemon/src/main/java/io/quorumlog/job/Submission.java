@@ -18,14 +18,17 @@ final class Submission {
     private static final List<UnsafeBuffer> RESERVED_FIELDS =
             List.of(JobId.KEY_FIELD, JobQueue.TIME_FIELD, DeadLetter.REASON_FIELD);
     private static final String SYNTAX =
-            "ERR syntax error, expected XJOBADD queue key [UNTIL ENDED|STARTED] [REPLACE [RETRYING]] [AT time]"
-                    + " [IDMP producer id] FIELDS [field value ...]";
+            "ERR syntax error, expected XJOBADD queue key [UNTIL ENDED|STARTED] [REPLACE [RETRYING]] [AFTER serial]"
+                    + " [AT time] [IDMP producer id] FIELDS [field value ...]";
 
     boolean replaces;
     boolean replacesRetrying;
     int timeAt;
     int idmpAt;
     int firstField;
+
+    /** The serial of the job whose handler submits its own successor; otherwise 0. */
+    long predecessor;
 
     private boolean isUntilStarted;
     private boolean isUntilEnded;
@@ -57,6 +60,8 @@ final class Submission {
         if (!replaces && arguments.accept(Keyword.REPLACE)) {
             replaces = true;
             replacesRetrying = arguments.accept(Keyword.RETRYING);
+        } else if (predecessor == 0 && arguments.accept(Keyword.AFTER, 1)) {
+            predecessor = arguments.number("AFTER", 1, Long.MAX_VALUE);
         } else if (timeAt == 0 && arguments.accept(Keyword.AT, 1)) {
             timeAt = arguments.skip();
         } else if (Keyword.IDMP.isAt(arguments.request(), at) && IdmpOptions.accept(arguments, idmpAt > 0)) {
@@ -78,10 +83,14 @@ final class Submission {
 
     /** Whether the key's latest job holds the key against this submission. */
     boolean isHeldBy(final Job latest) {
-        if (isUntilStarted || replaces) {
+        if (isUntilStarted || replaces || isPredecessor(latest)) {
             return latest.state().isUnstarted() || (replacesRetrying && latest.state() == JobState.RETRYING);
         }
         return latest.state().isUnfinished();
+    }
+
+    private boolean isPredecessor(final Job job) {
+        return job.row() != null && job.id().serial() == predecessor;
     }
 
     /** The token for {@link IdmpRows}; null without IDMP. It differs from that of XADD, which remembers another kind of reply. */

@@ -9,6 +9,7 @@ public enum Keyword {
     ACKED,
     ACTIVITY,
     ADDR,
+    AFTER,
     ALL,
     ASYNC,
     AT,

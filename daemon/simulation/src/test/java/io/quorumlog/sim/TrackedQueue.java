@@ -65,6 +65,12 @@ final class TrackedQueue {
         return jobIds;
     }
 
+    /** A quarter of the runs have handlers that submit their own key. Returns the serial of the job that was added last, if it has this key. */
+    String predecessor(final String key) {
+        final String[] job = jobIds.getLast().split(":", 2);
+        return keys.size() % 4 == 0 && job[1].equals(key) ? job[0] : "";
+    }
+
     String recentJobId(final SimRandom random) {
         return random.oneOf(jobIds.subList(Math.max(0, jobIds.size() - RECENT_JOBS), jobIds.size()));
     }

@@ -53,9 +53,11 @@ final class TrackedSubmissions {
         // REPLACE cancels the predecessors that XJOBCANCEL EARLIER must find, so some keys never get it.
         final Mode mode =
                 queue.keys().indexOf(key) % 3 == 1 ? Mode.UNTIL_STARTED : random.oneOf(List.of(Mode.values()));
+        final String after = mode == Mode.UNTIL_ENDED ? queue.predecessor(key) : "";
         final JobSubmission submission =
-                new JobSubmission(name, name, key, mode, rule.history().now());
+                new JobSubmission(name, name, key, mode, after, rule.history().now());
         String options = mode.name().replace('_', ' ') + (random.percent(30) ? " AT +" + random.below(400) + "ms" : "");
+        options += after.isEmpty() ? "" : " AFTER " + after;
         if (random.percent(simulation.writerPlan().hasSmallTable() ? 10 : 40)) {
             options += " IDMP " + client + "." + (ids / IDS_PER_PRODUCER) + " " + name;
             repeatable.add(new Repeatable(submission, options));

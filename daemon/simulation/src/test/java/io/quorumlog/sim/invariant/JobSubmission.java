@@ -5,9 +5,10 @@ package io.quorumlog.sim.invariant;
  *
  * @param name shared with its repeats under the same idempotent ID
  * @param payload unique even among the repeats, so that the log shows which of them had an effect
+ * @param after the serial of AFTER, or an empty text
  * @param since the number of the state in which the first of them was sent
  */
-public record JobSubmission(String name, String payload, String key, Mode mode, int since) {
+public record JobSubmission(String name, String payload, String key, Mode mode, String after, int since) {
     /** What happens if the key has an unfinished job. */
     public enum Mode {
         UNTIL_ENDED,
@@ -31,6 +32,6 @@ public record JobSubmission(String name, String payload, String key, Mode mode, 
     public record Answer(Effect effect, String serial) {}
 
     public JobSubmission repeatedWith(final String newPayload) {
-        return new JobSubmission(name, newPayload, key, mode, since);
+        return new JobSubmission(name, newPayload, key, mode, after, since);
     }
 }

@@ -53,7 +53,10 @@ final class KeysAreHeldByJobs extends SimulationInvariant {
 
     private static Optional<ObservedJob> holder(final JobSubmission submission, final JobSnapshot state) {
         return state.latestOf(submission.key()).filter(job -> switch (submission.mode()) {
-            case UNTIL_ENDED -> job.state().isUnfinished();
+            case UNTIL_ENDED ->
+                job.serial().equals(submission.after())
+                        ? job.state().isUnstarted()
+                        : job.state().isUnfinished();
             case UNTIL_STARTED, REPLACE -> job.state().isUnstarted();
             case REPLACE_RETRYING -> job.state().isWaiting();
         });

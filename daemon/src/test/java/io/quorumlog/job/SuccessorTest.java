@@ -1,0 +1,57 @@
+package io.quorumlog.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.replica.SingleMember;
+import io.quorumlog.table.TableLimits;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code XJOBADD … AFTER}, with which a handler submits its own key. */
+class SuccessorTest extends TrackedQueueFixture {
+    private static String after(final String job) {
+        return "AFTER " + serial(job) + " FIELDS f v";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"running", "retrying"})
+    void startedJobHoldsItsKeyOnlyAgainstOthers(final String state) {
+        final String job = jobIn(state, "k");
+        assertEquals("0 " + serial(job), ask("XJOBADD q k FIELDS f v"));
+        assertEquals("0 " + serial(job), ask("XJOBADD q k " + after("1:k")));
+
+        final String successor = submit("k", "AT +1h " + after(job));
+        assertEquals("scheduled", state(successor));
+        assertEquals(state, state(job));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scheduled", "ready"})
+    void waitingJobHoldsItsKeyAgainstALateHandler(final String state) {
+        final String job = jobIn(state, "k");
+        assertEquals("0 " + serial(job), ask("XJOBADD q k " + after(job)));
+    }
+
+    @Test
+    void retryAddsNothingWhileTheSuccessorIsUnfinished() {
+        final String job = jobIn("running", "k");
+        final String duplicate = "0 " + serial(submit("k", after(job)));
+        assertEquals(duplicate, ask("XJOBADD q k " + after(job)));
+        final String message = take();
+        assertEquals(duplicate, ask("XJOBADD q k " + after(job)));
+        run("XNACK q g FAIL IDS 1 " + message + " DELAY " + HOUR_MS);
+        assertEquals(duplicate, ask("XJOBADD q k " + after(job)));
+    }
+
+    @Test
+    void needsOneSerialAndLevel13() {
+        assertRefused("ERR", "AFTER", "XJOBADD q k AFTER 0 FIELDS");
+        assertRefused("ERR", "syntax", "XJOBADD q k AFTER 1 AFTER 2 FIELDS");
+
+        member = new SingleMember(2 << 20, TableLimits.DEFAULT, Level.OLDEST);
+        declare("q");
+        assertRefused("ERR", "level 13", "XJOBADD q k AFTER 1 FIELDS");
+    }
+}
