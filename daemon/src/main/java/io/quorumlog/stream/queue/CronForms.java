@@ -27,8 +27,8 @@ final class CronForms {
         }
         return switch (fields.size()) {
             case 5 -> fields;
-            case 6 -> withoutSeconds(fields);
-            case 7 -> throw hasYear(fields.get(6));
+            case 6 -> hasYear(fields) ? withoutYear(fields) : withoutSeconds(fields);
+            case 7 -> withoutSeconds(withoutYear(fields));
             default ->
                 throw new IllegalArgumentException("needs five fields before its time zone, but has " + fields.size());
         };
@@ -48,19 +48,26 @@ final class CronForms {
         };
     }
 
-    private static List<String> withoutSeconds(final List<String> fields) {
-        // The six fields of Amazon EventBridge start with the minute, and always have ? for one kind of day.
-        if (fields.get(2).equals("?") || fields.get(4).equals("?")) {
-            throw hasYear(fields.get(5));
+    /** The six fields of Amazon EventBridge start with the minute, and always have ? for one kind of day. */
+    static boolean hasYear(final List<String> fields) {
+        return fields.size() == 7
+                || (fields.size() == 6
+                        && (fields.get(2).equals("?") || fields.get(4).equals("?")));
+    }
+
+    private static List<String> withoutYear(final List<String> fields) {
+        if (!fields.getLast().equals("*")) {
+            throw new IllegalArgumentException("has " + quote(fields.getLast())
+                    + " for the year, where only * is supported; to run a job once, give it a time");
         }
+        return fields.subList(0, fields.size() - 1);
+    }
+
+    private static List<String> withoutSeconds(final List<String> fields) {
         if (!fields.get(0).equals("0")) {
-            throw new IllegalArgumentException("has six fields, and " + quote(fields.get(0))
+            throw new IllegalArgumentException("has " + quote(fields.get(0))
                     + " for the second, where only 0 is supported; for a shorter period, use every");
         }
         return fields.subList(1, fields.size());
-    }
-
-    private static IllegalArgumentException hasYear(final String field) {
-        return new IllegalArgumentException("has " + quote(field) + " in the place of a year; leave that field out");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlog.stream.queue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.text.RuleText;
 import io.quorumlog.codec.text.TimeText;
 import io.quorumlog.stream.PolicyRows;
@@ -121,6 +122,14 @@ public record ScheduledTime(
             return this;
         }
         return faultyRule(rule.text().quoted() + ", which needs REPLACEBY on the stream, and a key of its own");
+    }
+
+    /** A leader of release 0.10 can't read a rule with a year, and would stop its runs. */
+    public ScheduledTime readableAt(final int level) {
+        if (level < Level.NEWEST && rule != null && rule.times() instanceof CronRule cron && cron.hasYear) {
+            return faultyRule(rule.text().quoted() + ", whose year needs feature level 13; leave that field out");
+        }
+        return this;
     }
 
     RuleText.Mode mode() {

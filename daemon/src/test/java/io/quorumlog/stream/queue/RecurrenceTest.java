@@ -157,6 +157,9 @@ class RecurrenceTest {
             cron 0 0 9 * * 1 UTC               | cron 0 9 * * MON UTC
             cron 0 0 4 ? * * UTC               | cron 0 4 * * * UTC
             cron 0 0/3 * 1/1 * ? UTC           | cron */3 * * * * UTC
+            cron 0 0 4 ? * * * UTC             | cron 0 4 * * * UTC
+            cron 0 30 9 ? * MON-FRI * UTC      | cron 30 9 * * 1-5 UTC
+            cron 0 12 * * ? * UTC              | cron 0 12 * * * UTC
             cron 0 15 10 L * ? UTC             | cron 15 10 L * * UTC
             every 60s SKIP-IF-UNFINISHED       | every 1m
             """)
@@ -167,9 +170,11 @@ class RecurrenceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             cron */5 * * * * * UTC        | '*/5' for the second
-            cron 0 12 * * ? * UTC         | '*' in the place of a year
-            cron 0 12 ? * MON 2027 UTC    | '2027' in the place of a year
-            cron 0 0 4 ? * * * UTC        | '*' in the place of a year
+            cron 0 12 ? * MON 2027 UTC    | '2027' for the year
+            cron 0 0 4 ? * * 2027 UTC     | '2027' for the year
+            cron 30 0 4 ? * * * UTC       | '30' for the second
+            cron 0 0 9 ? * 2 * UTC        | '2' for the day of the week, but needs names
+            cron 0 9 ? * 2 * UTC          | '2' for the day of the week, but needs names
             cron 0 0 9 ? * 2 UTC          | '2' for the day of the week, but needs names
             cron 0 9 ? * MON-5 UTC        | 'MON-5' for the day of the week, but needs names
             cron 0 9 ? * */2 UTC          | '*/2' for the day of the week, but needs names
@@ -190,6 +195,15 @@ class RecurrenceTest {
     void errorQuotesTheRuleAndNamesThePart(final String rule, final String part) {
         final String fault = String.valueOf(sent(rule).fault());
         assertTrue(fault.startsWith("is the rule '" + rule + "', which ") && fault.contains(part), fault);
+    }
+
+    @Test
+    void yearNeedsLevel13() {
+        final ScheduledTime withYear = sent("cron 0 0 4 ? * * * UTC");
+        final ScheduledTime withoutYear = sent("cron 0 0 4 ? * * UTC");
+        assertTrue(String.valueOf(withYear.readableAt(12).fault()).contains("level 13"));
+        assertEquals(withYear, withYear.readableAt(13));
+        assertEquals(withoutYear, withoutYear.readableAt(12));
     }
 
     @Test
