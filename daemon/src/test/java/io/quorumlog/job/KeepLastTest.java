@@ -19,7 +19,7 @@ class KeepLastTest extends TrackedQueueFixture {
     }
 
     private long lettersAfterTrim() {
-        member.idle(1);
+        member.idle(6);
         return member.number("XLEN q:dead");
     }
 
@@ -44,6 +44,19 @@ class KeepLastTest extends TrackedQueueFixture {
         assertEquals("unknown", state("key:a"));
         assertEquals(kept == 0 ? "unknown" : "dead", state("key:b"));
         assertEquals("keeplast " + kept, countLimit());
+    }
+
+    @Test
+    void trackedJobsLetterStaysUntilItsWaitsHaveReadTheError() {
+        run("XCFGSET q:dead KEEPLAST 0", "XADD q * f plain");
+        failFinally(take());
+        final String job = jobIn("dead", "k");
+        member.idle(3);
+        assertEquals("broken", fields(job).text("dead-letter-reason"));
+        assertEquals(1, member.number("XLEN q:dead"));
+
+        member.idle(3);
+        assertEquals("unknown", state(job));
     }
 
     @Test
@@ -74,7 +87,7 @@ class KeepLastTest extends TrackedQueueFixture {
 
     @Test
     void ageLimitAppliesBesideIt() {
-        run("XCFGSET q:dead KEEPLAST 2 MAXAGE 5000");
+        run("XCFGSET q:dead KEEPLAST 2 MAXAGE 10000");
         addLetters("a", "b", "c");
         assertEquals(2, lettersAfterTrim());
         member.idle(8);

@@ -165,7 +165,7 @@ public final class PolicySweeper implements BackgroundTask {
         final boolean exists = PolicyRows.select(scan.row(), streams);
         final long maxAgeMs = exists ? maxAgeMs() : 0;
         final CountLimit limit = exists ? streams.policies().countLimit() : CountLimit.NONE;
-        final long acknowledged = limit.isOn() ? countAcknowledged(limit) : 0;
+        final long acknowledged = limit.isOn() ? countTrimmable(limit) : 0;
         // KEEPLAST is meant to delete messages that nobody has read, so it reports no loss.
         final UnreadMessages unread = acknowledged > 0 && limit.kind() == CountLimit.Kind.TRIMACKED
                 ? UnreadMessages.among(
@@ -218,6 +218,13 @@ public final class PolicySweeper implements BackgroundTask {
             notBeforeNs += PAUSE_NS_PER_STEP;
         }
         group = has ? new UnsafeBuffer(groups.row().name()) : null;
+    }
+
+    private long countTrimmable(final CountLimit limit) {
+        final long acknowledged = countAcknowledged(limit);
+        return limit.kind() == CountLimit.Kind.KEEPLAST
+                ? RecentDeaths.countTrimmable(acknowledged, streams)
+                : acknowledged;
     }
 
     /** Under TRIMACKED, a stream without groups keeps everything. */
