@@ -79,6 +79,7 @@ class TrackedCase {
     /** @type {api.Job | undefined} */
     #running;
     #lastHandledId = '';
+    #sentId = '';
 
     /** @type {Record<string, (...words: any[]) => unknown>} */
     #calls = {
@@ -91,7 +92,9 @@ class TrackedCase {
             const handles = await this.#queue.submitAll(keys.map(key => ({fields: fieldsOf(key), key})));
             return handles.map(addedOrJoined);
         },
-        send: v => this.#queue.send(fieldsOf(v)),
+        send: async v => (this.#sentId = await this.#queue.send(fieldsOf(v))),
+        'send-later': async v => (this.#sentId = await this.#queue.sendIn(HOUR_MS, fieldsOf(v))),
+        'send-once': (id, v) => this.#queue.sendOnce(id, fieldsOf(v)),
         schedule: (key, v) => this.#queue.schedule(key, HOUR_MS, fieldsOf(v)),
         repeat: (key, v) => this.#queue.repeat(key, {every: 300 * 24 * HOUR_MS}, fieldsOf(v)),
         'cancel-key': key => this.#queue.cancel(key),
@@ -180,7 +183,11 @@ class TrackedCase {
 
     /** @param {string} word */
     #expand(word) {
-        return word.replace(/longest$/, 'k'.repeat(1024)).replace(/\$(\w+)$/, (_, name) => this.#handle(name).id);
+        return word
+            .replace(/longest$/, 'k'.repeat(1024))
+            .replace(/sent$/, this.#sentId)
+            .replace(/cut$/, 'post-\ud83d')
+            .replace(/\$(\w+)$/, (_, name) => this.#handle(name).id);
     }
 
     /** @param {string} [option] which needs a new queue */
@@ -213,9 +220,9 @@ class TrackedCase {
     /** @param {string} name @param {string} v @param {string[]} words */
     async #submit(name, v, words) {
         const pairs = words.map(word => (word.includes('=') ? word.split('=') : [word, true]));
-        const {type, later, ...options} = Object.fromEntries(pairs);
+        const {type, later, 'at-once': atOnce, ...options} = Object.fromEntries(pairs);
         const fields = type ? {...fieldsOf(v), 'job-type': type} : fieldsOf(v);
-        const handle = await this.#queue.submit(fields, {...options, delay: later && HOUR_MS});
+        const handle = await this.#queue.submit(fields, {...options, delay: atOnce ? 0 : later && HOUR_MS});
         this.#handles.set(name, handle);
         return addedOrJoined(handle);
     }

@@ -146,12 +146,11 @@ test('the remedy names the right for the whole call, and not for its first comma
 
 test("only a plain job's ID in place of a key gets a warning, once", async t => {
     const {link, mail, logged} = scripted(t);
-    link.always('XJOBCANCEL', [0, 'unknown']);
     link.always('XJOBGET', [['state', 'unknown']]);
     await mail.job(ID).status();
     await mail.job('k').status();
     assert.equal(logged.length, 0);
-    assert.equal(await mail.job('1798931365842-0').cancel(), false);
+    assert.equal(await mail.job('1798931365842-0').retry(), false);
     await mail.job('1798931365842-0').status();
     assert.match(logged.join(), /only a job from submit can be found by its ID/);
     assert.equal(logged.length, 1);
@@ -207,6 +206,14 @@ test('after a refused lookup, cancel takes the text as a key', async t => {
         link.once('XJOBGET', new JobsError(code));
         assert.equal(await mail.cancel(ID), true);
     }
+});
+
+test('a user who may not read is not told that an ID names no job', async t => {
+    const {link, mail} = withId(t);
+    link.always('XJOBGET', new JobsError('NOGROUP'));
+    assert.equal(await mail.cancel(ID), false);
+    link.always('XJOBGET', new JobsError('NOPERM no'));
+    await assert.rejects(mail.cancel(ID), {kind: 'forbidden', message: /read=mail/});
 });
 
 test('the remedy for a running job also cancels one that waits', async t => {

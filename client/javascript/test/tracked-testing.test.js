@@ -1,6 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const {AsyncLocalStorage} = require('node:async_hooks');
 const {test} = require('node:test');
 const {inspect} = require('node:util');
 const {Job, JobType, Reject, TestJobs} = require('quorumlog');
@@ -30,6 +31,39 @@ for (const [heading, ...steps] of allCases()) {
         await new TrackedCase(jobs, (queue, handler) => drainAll(jobs, queue, handler)).run(steps);
     });
 }
+
+test('the retry of a handler adds no second successor, and the test itself none', async () => {
+    const {jobs, mail} = tracked();
+    const submitNext = async () => (await mail.submit({}, {key: 'k', delay: 3_600_000})).added;
+    const submitOutside = AsyncLocalStorage.bind(submitNext);
+    /** @type {boolean[]} */
+    const added = [];
+    await mail.submit({}, {key: 'k'});
+    await jobs.worker(mail).start(async job => {
+        added.push(await submitOutside(), await submitNext());
+        assert.equal(await job.attempt(), 2);
+    });
+    await jobs.runWorker(mail);
+    assert.deepEqual(added, [false, true, false, false]);
+});
+
+test('a wait gets the error of a job whose letter is not kept', async () => {
+    const jobs = new TestJobs();
+    const mail = await jobs.declare('mail', {tracked: true, keepDead: 0});
+    const handle = await mail.submit({}, {key: 'k'});
+    await drainAll(jobs, mail, () => Promise.reject(new Reject('broken')));
+    for (const each of [handle, mail.job('k'), mail.job(handle.id)]) {
+        await assert.rejects(each.wait(), {name: 'JobNotDone', message: /broken/});
+    }
+    assert.equal((await handle.status()).state, 'unknown');
+});
+
+test('a worker with too many queues is refused at once', () => {
+    const jobs = new TestJobs();
+    const queues = Array.from({length: 16_385}, (_, n) => jobs.queue(`q${n}`));
+    assert.throws(() => jobs.worker(queues), /has 16385/);
+    jobs.worker(queues.with(0, queues[1]));
+});
 
 test('under fake timers, a wait ends with a drain, or else names that call', async t => {
     t.mock.timers.enable({apis: ['Date', 'setTimeout', 'setImmediate']});

@@ -80,16 +80,32 @@ class FakeTrackedJobsTest(unittest.TestCase):
         self.assertEqual([BulkResult(refused=1), BulkResult(changed=1)], results)
 
     def test_plain_id_that_is_used_as_a_key_gets_one_warning(self) -> None:
-        for call in ("status", "cancel"):
-            mail = FakeJobs().declare("mail", tracked=True)
-            job_id = "1798931365842-0"
-            with self.assertNoLogs("quorumlog"):
-                getattr(mail.job(mail.submit(FIELDS).id), call)()
-                getattr(mail.job("other"), call)()
-            with self.assertLogs("quorumlog") as logs:
-                getattr(mail.job(job_id), call)()
-                getattr(mail.job(job_id), call)()
-            self.assertEqual([True], ["from submit" in line for line in logs.output])
+        job_id = "1798931365842-0"
+        with self.assertNoLogs("quorumlog"):
+            self.mail.job(self.mail.submit(FIELDS).id).status()
+            self.mail.job("other").status()
+        with self.assertLogs("quorumlog") as logs:
+            self.mail.job(job_id).status()
+            self.mail.job(job_id).status()
+        self.assertEqual([True], ["from submit" in line for line in logs.output])
+
+    def test_retry_of_a_handler_adds_no_second_successor(self) -> None:
+        added: list[bool] = []
+
+        async def poll(job: Job) -> None:
+            added.append((await self.mail.asubmit(FIELDS, key="k", delay=3600)).added)
+            if job.attempt() == 1:
+                raise OSError
+
+        self.mail.submit(FIELDS, key="k")
+        self.jobs.worker(self.mail).start(poll)
+        self.jobs.run_worker(self.mail)
+        self.assertEqual([True, False], added)
+
+    def test_worker_with_too_many_queues_is_refused_at_once(self) -> None:
+        queues = [self.jobs.queue(f"q{n}") for n in range(16_385)]
+        self.assertRaisesRegex(ValueError, "has 16385", self.jobs.worker, *queues)
+        self.jobs.worker(queues[1], *queues[1:])
 
     def test_remedy_for_a_running_job_has_all_unfinished_states(self) -> None:
         handle = self.mail.submit(FIELDS)

@@ -215,6 +215,13 @@ class IdAsKeyTest(TrackedTest):
             self.link.once("XJOBGET", error)
             self.assertTrue(self.mail.cancel(self.ID))
 
+    def test_user_who_may_not_read_is_not_told_that_an_id_names_no_job(self) -> None:
+        self.link.always("MULTI", [[0, "unknown"], 0])
+        self.link.always(f"XJOBGET mail (key:)?{self.ID}", JobsError("NOGROUP"))
+        self.assertFalse(self.mail.cancel(self.ID))
+        self.link.always(f"XJOBGET mail (key:)?{self.ID}", JobsError("NOPERM"))
+        self.assertRaisesRegex(JobsError, "right read", self.mail.cancel, self.ID)
+
     def test_outage_and_refused_cancellation_are_not_taken_for_a_missing_job(self) -> None:
         self.link.once("XJOBCANCEL", JobsError("NOPERM"))
         self.assertRaisesRegex(JobsError, "right add", self.mail.cancel, self.ID)

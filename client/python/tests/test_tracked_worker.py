@@ -89,6 +89,15 @@ class TrackedWorkerTest(TrackedTest):
         self.link.always("XCLAIM", [])
         self.assertEqual([], self.run_job(lambda job: self.handle.wait()))
 
+    def test_own_key_for_later_names_the_running_job(self) -> None:
+        self.link.always("XJOBADD", [1, "8"])
+        self.run_job(lambda job: self.mail.submit(FIELDS, key="k", delay=5))
+        self.run_job(lambda job: self.mail.asubmit(FIELDS, key="k", delay=5))
+        self.run_job(lambda job: self.mail.submit(FIELDS, key="k", delay=5), ("job-key", "k"))
+        self.assertEqual(
+            ["AFTER 7", "AFTER 7", "AT +5s"], [" ".join(each.split()[3:5]) for each in self.link.requests("XJOBADD")]
+        )
+
     def test_only_a_duplicate_of_the_own_job_is_logged(self) -> None:
         self.link.always("XJOBADD", [0, "7"])
         with self.assertNoLogs("quorumlog", "WARNING"):

@@ -90,6 +90,7 @@ class Case:
         self.during: list[str] = []
         self.drained: list[str] = []
         self.handled_id = ""
+        self.sent_id = ""
         self.failures: list[Exception] = []
 
     def run(self, lines: list[str]) -> None:
@@ -117,7 +118,9 @@ class Case:
 
     def expand(self, word: str) -> str:
         start, has_name, name = word.partition("$")
-        return start + self.handles[name].id if has_name else word.replace("longest", "k" * 1024)
+        if has_name:
+            return start + self.handles[name].id
+        return word.replace("longest", "k" * 1024).replace("sent", self.sent_id).replace("cut", "post-\ud83d")
 
     def answer(self, words: list[str], job: Job | None, expected: str) -> str:
         try:
@@ -169,7 +172,11 @@ class Case:
             case ["submit-all", *keys]:
                 return queue.submit_all(Submission(fields(key), key=key) for key in keys)
             case ["send", value]:
-                queue.send(fields(value))
+                self.sent_id = queue.send(fields(value))
+            case ["send-later", value]:
+                self.sent_id = queue.send_in(HOUR, fields(value))
+            case ["send-once", deduplication_id, value]:
+                queue.send_once(deduplication_id, fields(value))
             case ["schedule", key, value]:
                 queue.schedule(key, HOUR, fields(value))
             case ["repeat", key, value]:
@@ -242,6 +249,8 @@ class Case:
             name, has_value, text = word.partition("=")
             if name == "type":
                 sent["job-type"] = text
+            elif name == "at-once":
+                options["delay"] = 0
             elif name == "later":
                 options["delay"] = HOUR
             else:

@@ -12,14 +12,11 @@ const {ClusterStore} = require('../tracked/cluster-store.js');
 const {explained} = require('../setup/remedies.js');
 const {JobHandle} = require('../tracked/job-handle.js');
 const {JobPoller} = require('../tracked/job-poller.js');
-const {keyReference} = require('../tracked/job-store.js');
+const {isIssuedId, keyReference} = require('../tracked/job-store.js');
 const {parseMessage} = require('../tracked/records.js');
 const {isRule} = require('../tracked/recurring-jobs.js');
 const {checkedKey, isValidKey} = require('../tracked/submission.js');
 const {callingRun} = require('../worker/job-run.js');
-
-/** A cluster's serials have at least 16 digits, so a key such as 17:mail costs no lookup. */
-const SERIAL = /^\d{16,18}:/;
 
 /** A worker shows itself every ten seconds. */
 const LIVE_WORKER_MS = 30_000;
@@ -81,7 +78,7 @@ class ClusterBackend {
 
     /** @param {string} queue @param {string} key */
     async cancel(queue, key) {
-        const byId = SERIAL.test(required(key)) ? await JobHandle.cancelIfId(this.store(queue), key) : undefined;
+        const byId = isIssuedId(required(key)) ? await JobHandle.cancelIfId(this.store(queue), key) : undefined;
         return byId === undefined ? this.#cancelKey(queue, key) : byId;
     }
 
@@ -98,7 +95,6 @@ class ClusterBackend {
         if (count > 0) {
             return true;
         }
-        this.#producer.warnings.onNothingCanceled(queue, key);
         return isUncertain ? null : false;
     }
 

@@ -6,11 +6,12 @@
 /** @import {NewJob} from '../values/fields.js' */
 /** @import {Row} from '../producer/outbox-row.js' */
 /** @import {SubmittedJob} from '../tracked/submission.js' */
-const {checkOptions, encode, refuseExtra, required, timeText, withUnits} = require('../values/fields.js');
+const {checkOptions, encode, refuseExtra, required, timeText, wellFormed, withUnits} = require('../values/fields.js');
 const {Outbox} = require('./outbox.js');
 const {BulkActions} = require('../tracked/bulk-actions.js');
 const {checkedJobId} = require('../tracked/history.js');
 const {JobHandle} = require('../tracked/job-handle.js');
+const {refuseHiddenId, refusePlainId} = require('../tracked/job-store.js');
 const {Listing} = require('../tracked/listing.js');
 const {Submission} = require('../tracked/submission.js');
 const {checkOrder} = require('../worker/queue-order.js');
@@ -93,7 +94,7 @@ class Queue {
     /** @param {string} deduplicationId @param {api.Fields} fields @param {unknown[]} extra */
     async sendOnce(deduplicationId, fields, ...extra) {
         refuseOptions(extra);
-        return this.#add(fields, {deduplicationId: required(deduplicationId)});
+        return this.#add(fields, {deduplicationId: wellFormed(deduplicationId)});
     }
 
     /** @param {number} delay @param {api.Fields} fields @param {unknown[]} extra */
@@ -114,7 +115,7 @@ class Queue {
     /** @param {string} key @param {Date | number} when @param {api.Fields} fields @param {unknown[]} extra */
     async schedule(key, when, fields, ...extra) {
         refuseOptions(extra);
-        await this.#add(fields, {time: timeText(when), key: required(key)});
+        await this.#add(fields, {time: timeText(when), key: wellFormed(key)});
     }
 
     /** @param {string} key @param {api.Rule} rule @param {api.Fields} fields @param {unknown[]} extra */
@@ -126,7 +127,7 @@ class Queue {
         }
         const time = 'every' in rule ? `every ${withUnits(rule.every)}` : `cron ${rule.cron} ${rule.zone ?? ''}`;
         // This skips the middleware, because all runs would share what it adds, such as one trace.
-        const job = {queue: this.name, fields: encode(fields), time, key: required(key)};
+        const job = {queue: this.name, fields: encode(fields), time, key: wellFormed(key)};
         await this.#backend.track(this.#backend.addRecurring(job, rule.overlap));
     }
 
@@ -216,7 +217,17 @@ class Queue {
 
     /** @param {string} key */
     cancel(key) {
-        return this.#backend.track(this.#backend.cancel(this.name, key));
+        return this.#backend.track(this.#cancel(key));
+    }
+
+    /** @param {string} key */
+    async #cancel(key) {
+        const isCanceled = await this.#backend.cancel(this.name, key);
+        if (!isCanceled) {
+            refusePlainId(this.#store, key);
+            await refuseHiddenId(this.#store, key);
+        }
+        return isCanceled;
     }
 
     /** @param {number} most */

@@ -3,13 +3,11 @@
 'use strict';
 
 /** @import {NewJob} from '../values/fields.js' */
-const {asMap, hasField} = require('../values/fields.js');
+const {asMap, hasField, PLAIN_ID} = require('../values/fields.js');
 const {unless} = require('../setup/setup.js');
 
 const MAX_QUEUES = 10_000;
 const MAX_GROUPS = 10;
-const PLAIN_ID = /^\d{13}-\d+$/;
-const TRACKED_ID = /^\d{16}:/;
 
 class Warnings {
     #link;
@@ -84,8 +82,8 @@ class Warnings {
     onOwnKeySubmitted(job) {
         if (!this.#hasWarnedOfOwnKey) {
             this.#hasWarnedOfOwnKey = true;
-            const problem = `the handler of ${job} has submitted its own key, which adds no job`;
-            this.#link.settings.log.warn(`${problem}; for another run, use the option until: 'started'`);
+            const problem = `the handler of ${job} has submitted its own key for now, which adds no job`;
+            this.#link.settings.log.warn(`${problem}; for another run, submit with a delay, or with until: 'started'`);
         }
     }
 
@@ -95,16 +93,6 @@ class Warnings {
             this.#hasWarnedOfId = true;
             const problem = `no job of '${queue}' has the key '${key}', which looks like a job's ID`;
             this.#link.settings.log.warn(`${problem}; only a job from submit can be found by its ID`);
-        }
-    }
-
-    /** @param {string} queue @param {string} key */
-    onNothingCanceled(queue, key) {
-        if ((PLAIN_ID.test(key) || TRACKED_ID.test(key)) && !this.#hasWarnedOfId) {
-            this.#hasWarnedOfId = true;
-            const problem = `cancel found no job of '${queue}' with the key ${key}, which looks like a job's ID`;
-            const remedy = 'a key of schedule, repeat or submit, or the ID of a tracked job that this user may read';
-            this.#link.settings.log.warn(`${problem}; it takes ${remedy}`);
         }
     }
 }

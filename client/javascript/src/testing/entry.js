@@ -20,6 +20,7 @@
  * @property {number} [attempts] how many have started
  * @property {boolean} [isCounted] whether counts shows it as running or dead even in a plain queue
  * @property {boolean} [isSuperseded] whether a replacement has passed over it while it was running
+ * @property {boolean} [isTrimmed] whether keepDead has deleted it
  * @property {string} [progress]
  * @property {string} [lastProgress]
  * @property {string} [worker] of its latest attempt

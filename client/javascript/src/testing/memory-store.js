@@ -42,6 +42,7 @@ const sequenceOf = entry => Number(entry.id.split('-')[1]);
 class MemoryStore {
     isTracked = false;
     isOrdered = false;
+    plainId = /^(0|\d{13})-\d+$/;
     keepDead = Infinity;
     history = new RecordedHistory();
     #backend;
@@ -114,10 +115,11 @@ class MemoryStore {
         return this.#lastSerial;
     }
 
-    /** @param {{key: string, isUntilStarted?: boolean, replaces?: boolean}} submission */
-    #holder({key, isUntilStarted, replaces}) {
+    /** @param {{key: string, isUntilStarted?: boolean, replaces?: boolean, predecessor?: string}} submission */
+    #holder({key, isUntilStarted, replaces, predecessor}) {
         const latest = this.#named.get(keyReference(key));
-        const holding = isUntilStarted ? UNSTARTED : UNFINISHED;
+        const followsAnother = predecessor !== undefined && latest?.jobId !== `${predecessor}:${key}`;
+        const holding = isUntilStarted && !followsAnother ? UNSTARTED : UNFINISHED;
         return (replaces ? WAITING : holding).includes(this.#stateOf(latest)) ? latest : undefined;
     }
 
@@ -224,9 +226,19 @@ class MemoryStore {
 
     /** @param {string} reference */
     #lookUpKeyOrId(reference) {
-        const record = this.#lookUp(reference);
-        const byId = record.state === 'unknown' && mayBeId(reference) ? this.#lookUp(suffixOf(reference)) : record;
+        const record = this.#poll(reference);
+        const byId = record.state === 'unknown' && mayBeId(reference) ? this.#poll(suffixOf(reference)) : record;
         return byId.state === 'unknown' ? record : byId;
+    }
+
+    /**
+     * A test waits only after the run, so it gets what a wait during the run would have seen in a cluster.
+     * @param {string} reference
+     */
+    #poll(reference) {
+        const record = this.#lookUp(reference);
+        const entry = this.#named.get(reference);
+        return record.state === 'unknown' && entry?.isTrimmed ? this.#describe({...entry, state: 'dead'}) : record;
     }
 
     #notify() {
@@ -363,7 +375,10 @@ class MemoryStore {
     trimDead() {
         if (this.keepDead !== Infinity) {
             const newestFirst = this.inStates('dead').reverse();
-            newestFirst.slice(this.keepDead).forEach(entry => this.#move(entry, 'unknown'));
+            for (const entry of newestFirst.slice(this.keepDead)) {
+                entry.isTrimmed = true;
+                this.#move(entry, 'unknown');
+            }
         }
     }
 

@@ -4,6 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 const {HandlerContext, Job} = require('../values/job.js');
+const {callHandler} = require('../values/running-job.js');
 const {failureRecord} = require('../worker/outcome.js');
 
 class RecordedRun {
@@ -44,7 +45,7 @@ class RecordedRun {
         const {context} = this;
         try {
             // After a direct call, a store that the handler enters would apply to the test and to the next job.
-            await Promise.resolve(this.job).then(handler);
+            await Promise.resolve(this.job).then(job => callHandler(handler, job));
         } finally {
             context.hasEnded = true;
         }

@@ -6,7 +6,7 @@
 /** @import {JobStore, Query, Verdict} from './job-store.js' */
 /** @import {Waiter} from './waiter.js' */
 const {hasCode, isRetriable} = require('../values/errors.js');
-const {scheduledStream} = require('../values/fields.js');
+const {PLAIN_ID, scheduledStream} = require('../values/fields.js');
 const {explained} = require('../setup/remedies.js');
 const {isRefusal} = require('./errors.js');
 const {History} = require('./history.js');
@@ -67,6 +67,7 @@ class Change {
 
 /** @implements {JobStore} */
 class ClusterStore {
+    plainId = PLAIN_ID;
     #link;
     #setup;
     #producer;

@@ -10,7 +10,7 @@ const {isRetriable, JobsError} = require('../values/errors.js');
 const {checkOptionsObject, KEY, millis, refuseExtra, required} = require('../values/fields.js');
 const {isRefusal, JobNotDone, JobRefused, REFUSALS, WaitTimeout} = require('./errors.js');
 const {JobStatus} = require('./job-status.js');
-const {find, isJobId, isKey, isPosition, keyReference, namesOf, suffixOf} = require('./job-store.js');
+const {find, isJobId, isKey, isPosition, keyReference, namesOf, refusePlainId, suffixOf} = require('./job-store.js');
 const {RecurringJobs} = require('./recurring-jobs.js');
 const {checkedStates, RETRIABLE, STORED, WAITING} = require('./states.js');
 const {checkedKey, isValidKey} = require('./submission.js');
@@ -181,6 +181,9 @@ class JobHandle {
         const {reference, state} = await this.#target();
         if (state === 'untracked') {
             return state;
+        }
+        if (isKey(reference)) {
+            refusePlainId(this.#store, suffixOf(reference));
         }
         // An ID names one job, also in place of a key.
         if (isKey(this.#reference) && reference !== this.key) {

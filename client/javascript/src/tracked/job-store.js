@@ -13,6 +13,7 @@
  * The jobs of one queue.
  * @typedef {object} JobStore
  * @property {string} queue
+ * @property {RegExp} plainId the form of the IDs that send returns
  * @property {<T>(call: Promise<T>) => Promise<T>} track makes closing wait for a call
  * @property {(references: string[], isFull: boolean) => Promise<JobRecord[]>} get
  * @property {(cursor: string, query: Query) => Promise<{cursor: string, records: JobRecord[]}>} list
@@ -38,6 +39,12 @@ const isKey = reference => reference.startsWith('key:');
 
 /** @param {string} reference */
 const isJobId = reference => /^[1-9]\d{0,17}:./s.test(reference);
+
+/**
+ * A cluster's serials have at least 16 digits, so a key such as 17:mail costs no lookup.
+ * @param {string} text
+ */
+const isIssuedId = text => /^\d{16,18}:/.test(text);
 
 /** @param {string} reference */
 const isPosition = reference => !isKey(reference) && !isJobId(reference);
@@ -79,6 +86,33 @@ async function find(references, get) {
     return records;
 }
 
+/**
+ * Such an ID can't be followed: a scheduled job gets another one when it is due, and two streams can have the same.
+ * @param {JobStore} store
+ * @param {string} key
+ */
+function refusePlainId(store, key) {
+    if (store.plainId.test(key)) {
+        const remedy = 'add the job with submit or schedule, and cancel its key';
+        throw new TypeError(`cancel needs a key, but ${key} is the ID of a plain job, which still runs; ${remedy}`);
+    }
+}
+
+/**
+ * Throws if the key may be a tracked job's ID, and this user lacks the right to find that out.
+ * @param {JobStore} store
+ * @param {string} key
+ */
+async function refuseHiddenId(store, key) {
+    if (isIssuedId(key)) {
+        await store.get([key], false).catch(error => {
+            if (error.kind === 'forbidden') {
+                throw error;
+            }
+        });
+    }
+}
+
 /** @param {JobStore} store @param {Query} query */
 async function* pages(store, query) {
     let cursor = NO_CURSOR;
@@ -92,6 +126,7 @@ async function* pages(store, query) {
 }
 
 exports.find = find;
+exports.isIssuedId = isIssuedId;
 exports.isJobId = isJobId;
 exports.isKey = isKey;
 exports.isPosition = isPosition;
@@ -101,4 +136,6 @@ exports.mayBeId = mayBeId;
 exports.namesOf = namesOf;
 exports.NO_CURSOR = NO_CURSOR;
 exports.pages = pages;
+exports.refuseHiddenId = refuseHiddenId;
+exports.refusePlainId = refusePlainId;
 exports.suffixOf = suffixOf;

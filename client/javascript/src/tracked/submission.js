@@ -6,6 +6,8 @@
 /** @import {Command, NewJob} from '../values/fields.js' */
 const {randomUUID} = require('node:crypto');
 const {checkOptionsObject, millis, required, timeText} = require('../values/fields.js');
+const {runningJob} = require('../values/running-job.js');
+const {isJobId, suffixOf} = require('./job-store.js');
 const {REASON} = require('./records.js');
 
 /** @typedef {NewJob & {submission: Submission}} SubmittedJob */
@@ -52,7 +54,23 @@ function timeOf({delay, at}) {
     return timeText(at);
 }
 
+/**
+ * Returns the job whose handler submits its own key for later. Without a time, that key stays a duplicate, or a handler
+ * that triggers its own submission would run forever.
+ * @param {api.SubmitOptions} options
+ */
+function ownJob({key, until, replace, delay, at}) {
+    const job = until || replace || (delay ?? at) === undefined ? undefined : runningJob();
+    return job && isJobId(job.id) && suffixOf(job.id) === key ? job : undefined;
+}
+
 class Submission {
+    #ownJob;
+    /**
+     * The serial of the job whose handler submits its own key. `isUntilStarted` then serves only the outbox.
+     * @type {string | undefined}
+     */
+    predecessor;
     /** The answer sets this. */
     isAdded = false;
 
@@ -67,6 +85,7 @@ class Submission {
         this.replaces = options.replace ?? false;
         this.isUntilStarted = this.replaces || options.until === 'started';
         this.time = timeOf(options);
+        this.#ownJob = ownJob(options);
     }
 
     /** @param {api.Submission} element of submitAll */
@@ -82,6 +101,10 @@ class Submission {
         if (fields.some(([name]) => name === REASON)) {
             throw new TypeError(`the field name ${REASON} is reserved`);
         }
+        if (this.#ownJob?.queue === queue) {
+            [this.predecessor] = this.#ownJob.id.split(':');
+            this.isUntilStarted = true;
+        }
         // The job has no time, because even a delayed one is sent to the queue's own stream.
         return {queue, fields, key: this.key, submission: this};
     }
@@ -89,7 +112,9 @@ class Submission {
     /** @param {NewJob} job @param {Command} options @returns {Command} */
     command(job, options) {
         const words = ['XJOBADD', job.queue, this.key];
-        if (this.replaces) {
+        if (this.predecessor) {
+            words.push('AFTER', this.predecessor);
+        } else if (this.replaces) {
             words.push('REPLACE', 'RETRYING');
         } else if (this.isUntilStarted) {
             words.push('UNTIL', 'STARTED');

@@ -94,6 +94,21 @@ function required(name) {
     return name;
 }
 
+/**
+ * UTF-8 has one replacement for all unpaired surrogates, so different keys or IDs would become equal.
+ * @param {string} name
+ */
+function wellFormed(name) {
+    if (!required(name).isWellFormed()) {
+        const value = JSON.stringify(name);
+        throw new TypeError(`the key or ID ${value} has an unpaired surrogate; do not cut it inside a character`);
+    }
+    return name;
+}
+
+/** The ID that a cluster gives to a plain job starts with a time, unlike a key such as 2027-1. */
+const PLAIN_ID = /^\d{13}-\d+$/;
+
 /** @param {unknown} fields */
 function checkObject(fields) {
     if (Object.prototype.toString.call(fields) !== '[object Object]') {
@@ -205,6 +220,7 @@ exports.encodedSize = encodedSize;
 exports.hasField = hasField;
 exports.KEY = KEY;
 exports.millis = millis;
+exports.PLAIN_ID = PLAIN_ID;
 exports.refuseExtra = refuseExtra;
 exports.required = required;
 exports.scheduledStream = scheduledStream;
@@ -212,4 +228,5 @@ exports.streamOf = streamOf;
 exports.TIME = TIME;
 exports.timeText = timeText;
 exports.TYPE = TYPE;
+exports.wellFormed = wellFormed;
 exports.withUnits = withUnits;

@@ -6,6 +6,8 @@ const {inspect} = require('node:util');
 
 /** @typedef {Pick<import('../../api.js').WorkerOptions, 'rotate' | 'weights'>} OrderOptions */
 
+/** One read takes no more streams. */
+const MAX_QUEUES = 16_384;
 const MAX_WEIGHT = 1000;
 
 /** Keeps the given order, rotates it, or follows weights. */
@@ -51,6 +53,11 @@ class QueueOrder {
 
 /** @param {string[]} queues @param {OrderOptions} options @param {import('../values/log.js').Log} log */
 function checkOrder(queues, {rotate = false, weights}, log) {
+    const count = new Set(queues).size;
+    if (count > MAX_QUEUES) {
+        const remedy = 'divide them among several workers';
+        throw new RangeError(`a worker can have at most 16,384 queues, but has ${count}; ${remedy}`);
+    }
     if (weights !== undefined) {
         checkWeights(queues, rotate, weights);
     } else if (rotate) {

@@ -21,7 +21,7 @@ from .._values.middleware import Chain, Middleware
 from .._values.own_thread import in_own_thread
 from .._worker.children import main_module
 from .._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
-from .._worker.queue_order import check_weights, warn_of_repeated_queue
+from .._worker.queue_order import check_count, check_weights, warn_of_repeated_queue
 from .._worker.threads import runs_handlers
 from .._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker
 from .._worker.worker_options import WorkerOptions
@@ -262,6 +262,7 @@ class Jobs:
 
 
 def _check_order(queues: Sequence[str], rotates: bool, weights: Sequence[int] | None) -> None:
+    check_count(queues)
     if weights is not None:
         check_weights(queues, rotates, weights)
     elif rotates and not main_module.is_child_importing:

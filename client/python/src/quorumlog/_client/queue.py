@@ -154,8 +154,18 @@ class Queue:
         is a tracked job's ID, it cancels only that job, in the same states.
 
         None means that no job has the key now, but a reply was lost, so it is unknown whether this call stopped one.
+        It raises a ValueError if it has canceled nothing, and the key is an ID from `send` or `send_in`.
         """
-        return self._producer.calls.track(lambda: self._cancel(key))
+        return self._producer.calls.track(lambda: self._cancel_or_refuse(key))
+
+    def _cancel_or_refuse(self, key: str) -> bool | None:
+        is_canceled = self._cancel(key)
+        if not is_canceled:
+            text = as_text(key)
+            self._job_store.refuse_plain_id(text)
+            if self._may_be_id(text):
+                self._job_store.refuse_hidden_id(Reference("key", text.encode()))
+        return is_canceled
 
     def _cancel(self, key: str) -> bool | None:
         """It decides between key and ID first, because after a lost reply, a canceled key would seem unused."""
@@ -175,7 +185,6 @@ class Queue:
         self._link.retry(lambda: self._setup.checked(self.name, True))
         if self._link.retry(lambda: self._setup.key_cancellation.attempt(self.name, key), failures.append):
             return True
-        self._producer.warnings.on_nothing_canceled(self.name, key)
         return None if any(has_code(error, "UNCERTAIN") for error in failures) else False
 
     def scheduled(self, most: int) -> list[ScheduledJob]:
@@ -227,6 +236,8 @@ class Queue:
         If the key's latest job is unfinished, it adds nothing, and the handle names that job. With `until="started"`,
         only a scheduled or ready job holds its key, and `replace` gives such a job the new fields and time. It
         also replaces a retrying job, whose attempts start again. The default key is random.
+
+        A handler may submit its own key with a delay or a time, which adds the key's next job.
         """
         submission = Submission(fields, key=key, until=until, replace=replace, delay=delay, at=at)
 
@@ -402,4 +413,5 @@ def _absolute_time(time: object) -> str:
 def _required(key: object) -> str:
     if not isinstance(key, str) or not key:
         raise ValueError(f"a key or an ID must be text that is not empty, not {key!r}")
+    key.encode()  # This refuses an unpaired surrogate, also in the test client.
     return key

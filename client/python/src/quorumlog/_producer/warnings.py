@@ -1,6 +1,5 @@
 """Warns once of calls that succeed, but probably don't do what was meant."""
 
-import re
 from collections.abc import Sequence
 from contextlib import suppress
 
@@ -10,10 +9,10 @@ from .._values.errors import JobsError
 from .._values.fields import NewJob, as_map
 from .._values.log import log
 from .._values.middleware import running_job
+from .._values.reference import PLAIN_ID
 
 _MAX_QUEUES = 10_000
 _MAX_GROUPS = 10
-_PLAIN_ID = r"\d{13}-\d+"
 
 
 class Warnings:
@@ -56,18 +55,11 @@ class Warnings:
         is_own = job is not None and not job._has_ended and (job.queue, job.id) == (queue, holder_id)
         if is_own and not self._has_warned_of_own_key:
             self._has_warned_of_own_key = True
-            log.warning("the handler of %s has submitted its own key, which adds nothing; use until='started'", job)
+            remedy = "for another run, submit with a delay, or with until='started'"
+            log.warning("the handler of %s has submitted its own key for now, which adds nothing; %s", job, remedy)
 
     def on_unknown_key(self, queue: str, key: str) -> None:
-        if re.fullmatch(_PLAIN_ID, key) and not self._has_warned_of_id:
+        if PLAIN_ID.fullmatch(key) and not self._has_warned_of_id:
             self._has_warned_of_id = True
             remedy = "only a job from submit can be found by its ID"
             log.warning("no job of %r has the key %r, which looks like a job's ID; %s", queue, key, remedy)
-
-    def on_nothing_canceled(self, queue: str, key: str) -> None:
-        if re.fullmatch(_PLAIN_ID + r"|\d{16}:.+", str(key)) and not self._has_warned_of_id:
-            self._has_warned_of_id = True
-            remedy = "it takes a key of schedule, repeat or submit, or the ID of a tracked job that this user may read"
-            log.warning(
-                "cancel found no job of %r with the key %s, which looks like a job's ID; %s", queue, key, remedy
-            )

@@ -245,9 +245,11 @@ class JobHandle:
         store = self._queue._job_store
         if not self._reference.is_key:
             return store.cancel([self._reference], states)[0]
-        latest = self._find_latest()
+        [latest] = store.find([self._reference], is_full=False)
         if latest.state == "untracked":
             return latest.state
+        if latest.state == "unknown":
+            store.refuse_plain_id(str(self._reference.key))
         if latest.reference.name != self._reference.name:  # The key was a job's ID.
             return store.cancel([latest.reference], states)[0]
         return store.cancel_with_earlier(latest.reference, states)

@@ -121,7 +121,7 @@ class _Loop:
 
     def _look_up(self, waits: list[Wait], is_full: bool) -> None:
         try:
-            records = waits[0].store.find([wait.reference for wait in waits], is_full=is_full, retries=False)
+            records = waits[0].store.poll([wait.reference for wait in waits], is_full=is_full)
         except Exception as error:
             self._rests_until = max(self._rests_until, time.monotonic() + _PAUSE_AFTER_ERROR)
             for wait in waits:

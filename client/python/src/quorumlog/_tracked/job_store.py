@@ -5,7 +5,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator, Sequence
 
 from .._values.errors import JobsError, is_retriable
-from .._values.reference import MAX_KEY_BYTES, Reference
+from .._values.reference import MAX_KEY_BYTES, PLAIN_ID, Reference
 from .history import FailedAttempt
 from .job_record import JobRecord, JobState
 
@@ -23,6 +23,7 @@ class JobStore(ABC):
 
     longest_wait = math.inf
     timeout_advice = ""
+    plain_id = PLAIN_ID
 
     def __init__(self, queue: str) -> None:
         self.queue = queue
@@ -40,6 +41,25 @@ class JobStore(ABC):
                 if record.state != "unknown":
                     records[index] = record
         return records
+
+    def poll(self, references: Sequence[Reference], *, is_full: bool) -> list[JobRecord]:
+        """Like `find`, for a wait, which keeps its own deadline."""
+        return self.find(references, is_full=is_full, retries=False)
+
+    def refuse_plain_id(self, key: str) -> None:
+        """Such an ID can't be followed: it changes when the job is due, and two streams can have the same."""
+        if self.plain_id.fullmatch(key):
+            remedy = "add the job with submit or schedule, and cancel its key"
+            raise ValueError(f"cancel needs a key, but {key} is the ID of a plain job, which still runs; {remedy}")
+
+    def refuse_hidden_id(self, key: Reference) -> None:
+        """Raises if this user lacks the right to find out whether the key is a tracked job's ID."""
+        try:
+            if job_id := key.as_id():
+                self.get([job_id], is_full=False)
+        except JobsError as error:
+            if error.kind == "forbidden":
+                raise
 
     def id_in_place_of_key(self, key: Reference) -> Reference | None:
         """Returns the key as an ID, if it names a job only as that."""

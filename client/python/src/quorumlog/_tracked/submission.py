@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any, Literal, get_args
 
 from .._values.fields import Command, Duration, Fields, NewJob, Word, as_text, millis, time_text
+from .._values.middleware import running_job
 from .._values.reference import Reference
 from .job_record import DEAD_REASON
 
@@ -45,8 +46,19 @@ class Submission:
             raise ValueError(f"the field name {DEAD_REASON!r} is reserved in a tracked job; rename it")
         when = self.delay if millis(self.delay or 0) > 0 else self.at
         time = None if when is None else time_text(when)
-        until = self.until or ("started" if self.replace else "ended")
-        return NewTrackedJob(queue, encoded, time, as_text(self.key or uuid.uuid4().hex), until, self.replace)
+        predecessor = self._predecessor(queue)
+        until = self.until or ("started" if self.replace or predecessor else "ended")
+        key = as_text(self.key or uuid.uuid4().hex)
+        return NewTrackedJob(queue, encoded, time, key, until, self.replace, predecessor)
+
+    def _predecessor(self, queue: str) -> str | None:
+        """Without a time, a handler's own key stays a duplicate, or one that triggers itself would run forever."""
+        job = running_job.get()
+        is_for_later = self.delay is not None or self.at is not None
+        if job is None or job._has_ended or job.queue != queue or not is_for_later or self.until or self.replace:
+            return None
+        own = Reference("key", job.id.encode()).as_id()
+        return own.prefix if own and own.key == self.key else None
 
 
 class HolderId(str):
@@ -58,6 +70,8 @@ class NewTrackedJob(NewJob):
     key: str = ""
     until: Until = "ended"
     replace: bool = False
+    # The serial of the job whose handler submits its own key. `until` then serves only the outbox.
+    predecessor: str | None = None
 
     @property
     def stream(self) -> str:
@@ -69,7 +83,9 @@ class NewTrackedJob(NewJob):
 
     def command(self, *options: Word) -> Command:
         words: list[Word] = ["XJOBADD", self.queue, self.key]
-        if self.replace:
+        if self.predecessor:
+            words += ["AFTER", self.predecessor]
+        elif self.replace:
             words += ["REPLACE", "RETRYING"]
         elif self.until == "started":
             words += ["UNTIL", "STARTED"]

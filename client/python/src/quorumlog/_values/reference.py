@@ -4,6 +4,7 @@ import re
 from typing import NamedTuple
 
 MAX_KEY_BYTES = 1024
+PLAIN_ID = re.compile(r"[0-9]{13}-[0-9]+")  # It starts with a time, unlike a key such as 2027-1.
 
 _ID = re.compile(rb"(?s)([1-9][0-9]{0,17}):(.{1,%d})" % MAX_KEY_BYTES)
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from .._values.log import log
 
+_MAX_QUEUES = 16_384  # One read takes no more streams.
 _MAX_WEIGHT = 1000
 
 
@@ -32,6 +33,12 @@ class QueueOrder:
         for queue, weight in self._weights.items():
             self._usages[queue] = max(0.0, self._usages[queue] + counts.get(queue, 0) / weight - level)
         self.queues = sorted(self._usages, key=self._usages.__getitem__)
+
+
+def check_count(queues: Sequence[str]) -> None:
+    count = len(set(queues))
+    if count > _MAX_QUEUES:
+        raise ValueError(f"a worker can have at most 16,384 queues, but has {count}; divide them among several workers")
 
 
 def check_weights(queues: Sequence[str], rotates: bool, weights: Sequence[int]) -> None:

@@ -132,6 +132,7 @@ public final class JobHandle {
      * at its next renewal, and an ended job is deleted. These further states, and plain jobs, need the right {@code manage}. The
      * handle of a key also cancels the key's earlier jobs that are unfinished and in these states.
      *
+     * @throws IllegalArgumentException if the key names no job, and is an ID from {@link JobQueue#send}
      * @throws JobRefusedException if that is refused, as for a running job unless that state is named
      */
     public Cancellation cancel(final JobState... states) {
@@ -171,9 +172,12 @@ public final class JobHandle {
             return send(Action.CANCEL, reference, states);
         }
         // A repeat by key could reach the job's successor.
-        final JobRecord latest = latest();
+        final JobRecord latest = queue.findSilently(List.of(reference), false).get(0);
         if (latest.isUntracked) {
             return Answer.UNTRACKED;
+        }
+        if (latest.state == JobState.UNKNOWN) {
+            queue.refusePlainId(Objects.requireNonNull(reference.key()));
         }
         final boolean isFoundByKey = Objects.equals(latest.reference.key(), reference.key());
         return isFoundByKey

@@ -123,7 +123,7 @@ final class JobPoller {
         try {
             final List<JobReference> references =
                     batch.stream().map(JobWait::reference).toList();
-            final List<JobRecord> jobs = first.queue.jobStore().find(references, isFull);
+            final List<JobRecord> jobs = first.queue.jobStore().poll(references, isFull);
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).onAnswer(jobs.get(i), sentNs);
             }

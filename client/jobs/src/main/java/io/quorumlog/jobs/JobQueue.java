@@ -72,7 +72,7 @@ public final class JobQueue {
      * its {@code IDMP-DURATION}, by default 100 seconds, at a cost of 137 bytes of the nodes' {@code table-bytes}.
      */
     public String sendOnce(final String deduplicationId, final Map<String, ?> fields) {
-        if (deduplicationId.isEmpty()) {
+        if (JobReference.checkedText("deduplication ID", deduplicationId).isEmpty()) {
             throw new IllegalArgumentException("the deduplication ID is empty, so all such jobs would count as one");
         }
         return jobs.middleware.send(
@@ -91,17 +91,17 @@ public final class JobQueue {
 
     /** Like {@link #sendAt}, but replaces the job with this key if that still waits for its time. */
     public void schedule(final String key, final Instant time, final Map<String, ?> fields) {
-        add(fields, Fields.time(time), Objects.requireNonNull(key));
+        add(fields, Fields.time(time), JobReference.checkedText("key", key));
     }
 
     /** Does the same with a delay. Repeated calls thus debounce a job. */
     public void schedule(final String key, final Duration delay, final Map<String, ?> fields) {
-        add(fields, Fields.time(delay), Objects.requireNonNull(key));
+        add(fields, Fields.time(delay), JobReference.checkedText("key", key));
     }
 
     /** Makes a job recur until it is canceled. Calling this at every start, in every process, neither adds nor postpones a run. */
     public void repeat(final String key, final Rule rule, final Map<String, ?> fields) {
-        Objects.requireNonNull(key);
+        JobReference.checkedText("key", key);
         final Map<String, byte[]> encoded = Fields.encode(fields);
         final Overlap overlap = Objects.requireNonNullElse(rule.overlap, Overlap.SKIP_IF_WAITING);
         store(new NewJob(name, encoded, rule + overlap.suffix, key), null);
@@ -203,9 +203,13 @@ public final class JobQueue {
     }
 
     List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
-        final List<JobRecord> found = jobs.link.retry(() -> jobStore().find(references, isFull));
+        final List<JobRecord> found = findSilently(references, isFull);
         found.forEach(job -> jobs.warnings.onLookedUp(name, job));
         return found;
+    }
+
+    List<JobRecord> findSilently(final List<JobReference> references, final boolean isFull) {
+        return jobs.link.retry(() -> jobStore().find(references, isFull));
     }
 
     /**
@@ -213,6 +217,8 @@ public final class JobQueue {
      * It also cancels the key's earlier jobs in those states.
      * If no job has this key, and it is a tracked job's ID, it cancels only that job, in the same states.
      * After a {@link JobsException}, the job may or may not be canceled.
+     *
+     * @throws IllegalArgumentException if it has canceled nothing, and the key is an ID from {@link #send} or {@link #sendIn}
      */
     public Cancellation cancel(final String key) {
         return jobs.calls.track(() -> isOnlyAnId(key) ? cancelById(key) : cancelByKey(key));
@@ -221,9 +227,32 @@ public final class JobQueue {
     private Cancellation cancelByKey(final String key) {
         final Cancellation result = jobs.backend.cancel(name, key);
         if (result != Cancellation.CANCELED) {
-            jobs.warnings.onNothingCanceled(name, key);
+            refusePlainId(key);
+            refuseHiddenId(key);
         }
         return result;
+    }
+
+    /** Such an ID can't be followed: a scheduled job gets another one when it is due, and two of a queue's streams can have the same. */
+    void refusePlainId(final String key) {
+        if (jobStore().isPlainId(key)) {
+            throw new IllegalArgumentException(
+                    "cancel needs a key, but " + key + " is the ID of a plain job, which still runs;"
+                            + " add the job with submit or schedule, and cancel its key");
+        }
+    }
+
+    /** Throws if the key may be a tracked job's ID, and this user lacks the right to find that out. */
+    private void refuseHiddenId(final String key) {
+        try {
+            if (JobReference.isIssuedId(key)) {
+                findSilently(List.of(JobReference.ofKeyOrLongId(key)), false);
+            }
+        } catch (JobsException e) {
+            if (e.kind() == JobsException.Kind.FORBIDDEN) {
+                throw Remedies.ifForbidden(e, "to cancel a job by its ID, grant the right read=" + name);
+            }
+        }
     }
 
     /** This is decided before any change, because after a lost reply, a canceled key would seem unused. */

@@ -20,6 +20,7 @@ record JobReference(
     private static final Pattern ID = Pattern.compile("[1-9]\\d{0,17}:(.+)", Pattern.DOTALL);
 
     private static final Pattern MESSAGE_ID = Pattern.compile("\\d{1,20}-\\d{1,20}");
+    private static final Pattern PLAIN_ID = Pattern.compile("\\d{13}-\\d+");
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
     static JobReference ofKey(final String key) {
@@ -57,6 +58,11 @@ record JobReference(
         return MESSAGE_ID.matcher(text).matches();
     }
 
+    /** The ID that a cluster gives to a plain job starts with a time, so a key such as 2027-1 is not mistaken for it. */
+    static boolean isPlainId(final String text) {
+        return PLAIN_ID.matcher(text).matches();
+    }
+
     static boolean isKey(final String text) {
         return !text.isEmpty() && Link.bytesOf(text).length <= MAX_KEY_BYTES && isWellFormed(text);
     }
@@ -66,13 +72,17 @@ record JobReference(
         return !UNPAIRED_SURROGATE.matcher(text).find();
     }
 
-    static String checkedKey(final String key) {
-        final Matcher surrogate = UNPAIRED_SURROGATE.matcher(Objects.requireNonNull(key, "key"));
+    static String checkedText(final String subject, final String text) {
+        final Matcher surrogate = UNPAIRED_SURROGATE.matcher(Objects.requireNonNull(text, subject));
         if (surrogate.find()) {
-            throw new IllegalArgumentException("the key has an unpaired surrogate at index " + surrogate.start()
-                    + "; do not cut a key inside a character");
+            throw new IllegalArgumentException("the " + subject + " has an unpaired surrogate at index "
+                    + surrogate.start() + "; do not cut it inside a character");
         }
-        if (!isKey(key)) {
+        return text;
+    }
+
+    static String checkedKey(final String key) {
+        if (!isKey(checkedText("key", key))) {
             throw new IllegalArgumentException("a key must have 1 to 1,024 bytes, but has " + Link.bytesOf(key).length);
         }
         return key;

@@ -58,6 +58,16 @@ interface JobStore {
     /** Returns a record for each reference. It makes only one attempt, so that a wait can keep its own deadline. */
     List<JobRecord> get(List<JobReference> references, boolean isFull);
 
+    /** Like {@link #find}, for a wait. */
+    default List<JobRecord> poll(final List<JobReference> references, final boolean isFull) {
+        return find(references, isFull);
+    }
+
+    /** Returns whether the text has the form of an ID that {@link JobQueue#send} returns. */
+    default boolean isPlainId(final String text) {
+        return JobReference.isPlainId(text);
+    }
+
     /** Like {@link #get}, but a key that names nothing is tried as a job's ID. */
     default List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
         final List<JobRecord> jobs = get(references, isFull);

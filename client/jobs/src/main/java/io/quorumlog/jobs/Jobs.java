@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,6 +148,7 @@ public final class Jobs implements AutoCloseable {
 
     /** Prepares a worker. It takes a job from a later queue only if the earlier ones have none. Their groups must have the same name. */
     public Worker.Builder worker(final JobQueue... queues) {
+        QueueOrder.checkCount(Stream.of(queues).map(JobQueue::name).toList());
         return new Worker.Builder(this, List.of(queues));
     }
 

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param time null unless it is scheduled
  * @param mode null unless it is tracked
+ * @param predecessor the serial of the job whose handler submits its own key. The mode is then only for the outbox, which has no serials
  */
 record NewJob(
         String queue,
         Map<String, byte[]> fields,
         @Nullable String time,
         @Nullable String key,
-        Submission.@Nullable Mode mode) {
+        Submission.@Nullable Mode mode,
+        @Nullable String predecessor) {
     /** What the framing adds to a field, and to the rest of the command. */
     private static final int FIELD_BYTES = 32;
 
@@ -30,6 +32,15 @@ record NewJob(
             final @Nullable String time,
             final @Nullable String key) {
         this(queue, fields, time, key, null);
+    }
+
+    NewJob(
+            final String queue,
+            final Map<String, byte[]> fields,
+            final @Nullable String time,
+            final @Nullable String key,
+            final Submission.@Nullable Mode mode) {
+        this(queue, fields, time, key, mode, null);
     }
 
     static String scheduledStream(final String queue) {
@@ -86,7 +97,9 @@ record NewJob(
 
     private List<Object> xjobadd(final Object... options) {
         final List<Object> words = new ArrayList<>(List.of("XJOBADD", queue, Objects.requireNonNull(key)));
-        if (mode == Submission.Mode.REPLACE) {
+        if (predecessor != null) {
+            words.addAll(List.of("AFTER", predecessor));
+        } else if (mode == Submission.Mode.REPLACE) {
             words.addAll(List.of("REPLACE", "RETRYING"));
         } else if (mode == Submission.Mode.UNTIL_STARTED) {
             words.addAll(List.of("UNTIL", "STARTED"));

@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
  * order, rotates it, or follows weights. Only the reading thread uses it.
  */
 final class QueueOrder {
+    /** One read takes no more streams. */
+    private static final int MAX_QUEUES = 16_384;
+
     private static final int MAX_WEIGHT = 1000;
 
     private static final class Share {
@@ -68,6 +71,14 @@ final class QueueOrder {
         shares.stream()
                 .sorted(Comparator.comparingDouble(share -> share.usage))
                 .forEachOrdered(share -> queues.add(share.queue));
+    }
+
+    static void checkCount(final List<String> queues) {
+        final int count = Set.copyOf(queues).size();
+        if (count > MAX_QUEUES) {
+            throw new IllegalArgumentException("a worker can have at most 16,384 queues, but has " + count
+                    + "; divide them among several workers");
+        }
     }
 
     static void checkWeights(final List<String> queues, final List<Integer> weights) {

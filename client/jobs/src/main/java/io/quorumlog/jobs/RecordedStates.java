@@ -28,6 +28,7 @@ final class RecordedStates {
     final Set<RecordedJob> superseded = new HashSet<>();
 
     private final Map<RecordedJob, JobRecord> ended = new LinkedHashMap<>();
+    private final Map<String, JobRecord> trimmedById = new HashMap<>();
     private final Map<String, RecordedJob> byId = new HashMap<>();
     private final Map<String, String> latestIdByKey = new HashMap<>();
     private final RecordedQueue waiting;
@@ -109,7 +110,15 @@ final class RecordedStates {
                 .limit(Math.max(0, deadCount() - kept))
                 .map(Map.Entry::getKey)
                 .toList();
+        oldest.forEach(job -> trimmedById.put(job.id(), ended.get(job)));
         oldest.forEach(this::remove);
+    }
+
+    /** Returns the record of a dead job that {@link #trimDead} has deleted. */
+    Optional<JobRecord> findTrimmed(final JobReference reference) {
+        final String id =
+                reference.id() == null ? latestIdByKey.getOrDefault(reference.key(), reference.key()) : reference.id();
+        return Optional.ofNullable(trimmedById.get(id));
     }
 
     Stream<RecordedJob> all() {

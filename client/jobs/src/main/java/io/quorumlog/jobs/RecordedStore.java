@@ -80,10 +80,16 @@ final class RecordedStore implements JobStore {
 
     private Optional<RecordedJob> holder(final NewJob job) {
         return unfinished(Objects.requireNonNull(job.key())).filter(old -> switch (describe(old).state) {
-            case RUNNING -> job.mode() == Submission.Mode.UNTIL_ENDED;
-            case RETRYING -> job.mode() != Submission.Mode.UNTIL_STARTED;
+            case RUNNING -> modeAgainst(old, job) == Submission.Mode.UNTIL_ENDED;
+            case RETRYING -> modeAgainst(old, job) != Submission.Mode.UNTIL_STARTED;
             default -> true;
         });
+    }
+
+    private static Submission.@Nullable Mode modeAgainst(final RecordedJob old, final NewJob job) {
+        final boolean followsAnother =
+                job.predecessor() != null && !job.predecessor().equals(Long.toString(old.serial));
+        return followsAnother ? Submission.Mode.UNTIL_ENDED : job.mode();
     }
 
     private Receipt submitOne(final NewJob job) {
@@ -117,6 +123,23 @@ final class RecordedStore implements JobStore {
                     .map(reference -> lookUp(reference, isFull))
                     .toList();
         }
+    }
+
+    /** A test waits only after the run, so it gets what a wait during the run would have seen in a cluster. */
+    @Override
+    public List<JobRecord> poll(final List<JobReference> references, final boolean isFull) {
+        synchronized (recorder) {
+            return find(references, isFull).stream()
+                    .map(job -> job.state == JobState.UNKNOWN && !job.isUntracked
+                            ? jobs().findTrimmed(job.reference).orElse(job)
+                            : job)
+                    .toList();
+        }
+    }
+
+    @Override
+    public boolean isPlainId(final String text) {
+        return text.matches("0-\\d+") || JobReference.isPlainId(text);
     }
 
     private JobRecord lookUp(final JobReference reference, final boolean isFull) {

@@ -62,7 +62,10 @@ public final class Submission {
         return with(next -> next.key = JobReference.checkedKey(uniqueKey));
     }
 
-    /** Sets for how long an earlier job with this key makes this one a duplicate, by default until it has ended. */
+    /**
+     * Sets for how long an earlier job with this key makes this one a duplicate. By default, that is until it has ended, but its own
+     * handler may submit the key with a delay or a time.
+     */
     public Submission until(final Until mode) {
         return with(next -> next.until = Objects.requireNonNull(mode, "mode"));
     }
@@ -101,8 +104,18 @@ public final class Submission {
         if (encoded.containsKey(Fields.REASON)) {
             throw new IllegalArgumentException("the field name " + Fields.REASON + " is reserved");
         }
+        final String predecessor = predecessor(queue);
+        final Mode mode = predecessor == null ? mode() : Mode.UNTIL_STARTED;
         return new NewJob(
-                queue, encoded, time(), key == null ? UUID.randomUUID().toString() : key, mode());
+                queue, encoded, time(), key == null ? UUID.randomUUID().toString() : key, mode, predecessor);
+    }
+
+    /** Without a time, a handler's own key stays a duplicate, or a handler that triggers its own submission would run forever. */
+    private @Nullable String predecessor(final String queue) {
+        if (key == null || until != null || replaces || (delay == null && at == null)) {
+            return null;
+        }
+        return RunningJob.serial(queue, key).orElse(null);
     }
 
     private @Nullable String time() {

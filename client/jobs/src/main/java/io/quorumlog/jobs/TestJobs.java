@@ -126,7 +126,7 @@ public final class TestJobs {
 
     private void run(final Recorder.Run run, final JobHandler handler) throws Exception {
         try {
-            Warnings.callHandler(handler, run.job());
+            RunningJob.callHandler(handler, run.job());
         } catch (Throwable thrown) {
             final String reason = Reasons.of(thrown);
             recorder.onFailure(run, reason, new Report.Details(Stacks.of(thrown), Integer.MAX_VALUE));

@@ -6,15 +6,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Warns once of calls that succeed, but probably don't do what was meant. Thread-safe. */
 final class Warnings {
     private static final int MAX_QUEUES = 10_000;
     private static final int MAX_GROUPS = 10;
-    private static final Pattern PLAIN_ID = Pattern.compile("\\d{13}-\\d+");
-    private static final ThreadLocal<@Nullable Job> RUNNING = new ThreadLocal<>();
 
     private final Link link;
     private final QueueSetup setup;
@@ -70,38 +66,23 @@ final class Warnings {
         return fields;
     }
 
-    void onNothingCanceled(final String queue, final String key) {
-        if ((PLAIN_ID.matcher(key).matches() || JobReference.isIssuedId(key)) && !hasWarnedOfId.getAndSet(true)) {
-            Log.warn(
-                    "cancel found no job of '" + queue + "' with the key " + key + ", which looks like a job's ID;"
-                            + " it takes a key of schedule, repeat or submit, or the ID of a tracked job that this user may read");
-        }
-    }
-
     void onLookedUp(final String queue, final JobRecord job) {
         final String key = job.reference.id() == null ? job.reference.key() : null;
-        if (key != null && PLAIN_ID.matcher(key).matches() && !hasWarnedOfId.getAndSet(true)) {
+        if (key != null && JobReference.isPlainId(key) && !hasWarnedOfId.getAndSet(true)) {
             Log.warn("found no job of '" + queue + "' with the key " + key
                     + ", which looks like a job's ID; only a job from submit can be found by its ID");
         }
     }
 
-    /** Remembers this thread's job meanwhile, for {@link #onSubmitted}. */
     static void callHandler(final JobHandler handler, final Job job) throws Exception {
-        final Job outer = RUNNING.get();
-        RUNNING.set(job);
-        try {
-            handler.handle(job);
-        } finally {
-            RUNNING.set(outer);
-        }
+        RunningJob.callHandler(handler, job);
     }
 
     void onSubmitted(final String queue, final String id) {
-        final Job own = RUNNING.get();
-        if (own != null && own.id().equals(id) && own.queue().equals(queue) && !hasWarnedOfOwnKey.getAndSet(true)) {
-            Log.warn("the handler of " + own + " has submitted its own key, which adds nothing;"
-                    + " for another run, submit with until(Until.STARTED)");
+        final Job own = RunningJob.of(queue).orElse(null);
+        if (own != null && own.id().equals(id) && !hasWarnedOfOwnKey.getAndSet(true)) {
+            Log.warn("the handler of " + own + " has submitted its own key for now, which adds nothing;"
+                    + " for another run, submit with a delay, or with until(Until.STARTED)");
         }
     }
 }

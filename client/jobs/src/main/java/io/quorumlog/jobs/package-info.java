@@ -15,7 +15,7 @@
  *       {@code MiddlewareChain}, {@code NextGuard},
  *       {@code Backend}, {@code ClusterBackend}, {@code Recorder}.
  *   <li>Producer, which adds each job once: {@code Producer}, {@code SharedSends}, {@code SendPipeline},
- *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings},
+ *       {@code Send}, {@code ProducerNames}, {@code NewJob}, {@code Fields}, {@code Calls}, {@code Warnings}, {@code RunningJob},
  *       {@code Receipt}.
  *   <li>Worker, which receives, runs and reports jobs: {@code Ledger}, {@code HeldJob}, {@code Worker},
  *       {@code HandlerPool}, {@code Receiver}, {@code Fetcher}, {@code Reporter}, {@code Report}, {@code Renewer},

@@ -2,8 +2,6 @@ package io.quorumlog.jobs;
 
 import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.jobs.JobQueue.Cancellation;
 import java.util.List;
@@ -28,16 +26,12 @@ final class IdAsKeyTest extends TrackedScriptedTest {
     }
 
     @Test
-    void onlyAnIdThatNamesNoJobGetsAWarning() {
-        link.always("XJOBGET", List.of(UNKNOWN));
-        link.always(
-                "XJOBGET mail " + ISSUED, List.of(List.of("state", "done", "position", "queue:1-0", "serial", SERIAL)));
-        link.always("XJOBCANCEL", List.of(0, "done"));
+    void aUserWhoMayNotReadIsNotToldThatAnIdNamesNoJob() {
         link.always("XCANCEL", 0);
+        link.always("XJOBGET", error("NOGROUP no"));
         assertEquals(Cancellation.NOT_FOUND, mail.cancel(ISSUED));
-        assertFalse(jobs.warnings.hasWarnedOfId.get());
-        assertEquals(Cancellation.NOT_FOUND, mail.cancel(SERIAL + ":other"));
-        assertTrue(jobs.warnings.hasWarnedOfId.get());
+        link.always("XJOBGET", error("NOPERM no"));
+        assertFails(JobsException.class, "read=mail", () -> mail.cancel(ISSUED));
     }
 
     @Test

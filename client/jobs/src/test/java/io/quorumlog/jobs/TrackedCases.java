@@ -37,6 +37,7 @@ final class TrackedCases {
     private final Map<String, JobHandle> handles = new ConcurrentHashMap<>();
     private final List<String> during = new CopyOnWriteArrayList<>();
     private @Nullable Job running;
+    private String sentId = "";
 
     private TrackedCases(final Jobs jobs, final Drain drain) {
         this.jobs = jobs;
@@ -84,7 +85,12 @@ final class TrackedCases {
 
     private String expand(final String word) {
         final String[] parts = word.split("\\$", 2);
-        return parts.length == 2 ? parts[0] + handle(parts[1]).id() : word.replaceFirst("longest$", "k".repeat(1024));
+        if (parts.length == 2) {
+            return parts[0] + handle(parts[1]).id();
+        }
+        return word.replaceFirst("longest$", "k".repeat(1024))
+                .replaceFirst("sent$", sentId)
+                .replaceFirst("cut$", "post-" + Character.highSurrogate(0x1F600));
     }
 
     private String answer(final List<String> words, final String expected) throws Exception {
@@ -109,7 +115,9 @@ final class TrackedCases {
         switch (words.get(0)) {
             case "track" -> track(rest);
             case "declare" -> jobs.declare(queue.name(), with(QueueOptions.defaults(), rest));
-            case "send" -> queue.send(fields(rest.get(0)));
+            case "send" -> sentId = queue.send(fields(rest.get(0)));
+            case "send-later" -> sentId = queue.sendIn(LATER, fields(rest.get(0)));
+            case "send-once" -> queue.sendOnce(rest.get(0), fields(rest.get(1)));
             case "schedule" -> queue.schedule(rest.get(0), LATER, fields(rest.get(1)));
             case "repeat" -> queue.repeat(rest.get(0), Rule.every(Duration.ofDays(300)), fields(rest.get(1)));
             case "take" -> handles.put(rest.get(0), first(state(rest.get(1))));
@@ -207,6 +215,7 @@ final class TrackedCases {
                 case "until" -> submission.until(Until.valueOf(parts[1].toUpperCase(Locale.ROOT)));
                 case "replace" -> submission.replace();
                 case "later" -> submission.delay(LATER);
+                case "at-once" -> submission.delay(Duration.ZERO);
                 case "type" -> submission;
                 default -> throw new AssertionError("unknown option " + option);
             };

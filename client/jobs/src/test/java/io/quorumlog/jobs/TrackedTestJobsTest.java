@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,27 @@ class TrackedTestJobsTest {
     }
 
     @Test
+    void aWaitGetsTheErrorOfAJobWhoseLetterIsNotKept() throws Exception {
+        test.jobs().declare("mail", QueueOptions.defaults().keepDead(0).update());
+        final JobHandle handle = queue.submit(Submission.of(Map.of()).key("k"));
+        assertThrows(JobFailure.class, () -> test.drain("mail", ScriptedTest.throwing(JobFailure.reject("broken"))));
+        for (final JobHandle each : List.of(handle, queue.job("k"), queue.job(handle.id()))) {
+            TrackedScriptedTest.assertFails(JobNotDoneException.class, "broken", each::await);
+        }
+        assertEquals(JobState.UNKNOWN, handle.status().state());
+    }
+
+    @Test
+    void aWorkerWithTooManyQueuesIsRefusedAtOnce() {
+        final JobQueue[] queues = new JobQueue[16_385];
+        Arrays.setAll(queues, n -> test.jobs().queue("q" + n));
+        TrackedScriptedTest.assertFails(
+                IllegalArgumentException.class, "has 16385", () -> test.jobs().worker(queues));
+        queues[0] = queues[1];
+        test.jobs().worker(queues);
+    }
+
+    @Test
     void aDuplicateJoinsItsJobEvenIfAPlainOneHasTheKey() {
         final Submission job = Submission.of(Map.of()).key("k");
         queue.submit(job);
@@ -96,13 +118,12 @@ class TrackedTestJobsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"status", "await", "retry", "cancel"})
+    @CsvSource({"status", "await", "retry"})
     void onlyAPlainJobsIdInPlaceOfAKeyIsWarnedOf(final String call) {
         final Consumer<String> useKey = switch (call) {
             case "status" -> key -> queue.job(key).status();
             case "await" -> key -> assertThrows(JobNotDoneException.class, queue.job(key)::await);
-            case "retry" -> key -> queue.job(key).retry();
-            default -> queue::cancel;
+            default -> key -> queue.job(key).retry();
         };
         final String id = queue.submit(Map.of()).id();
         useKey.accept("17:export");

@@ -327,18 +327,15 @@ final class ProducerRulesIT extends WiredScenarios {
     }
 
     @Test
-    void warnsOnceOfAMissingOrderFieldAndOfCancelingAnId() {
+    void warnsOnceOfAMissingOrderField() {
         declare("orderBy=user");
         app.call("declare", other);
-        final String id = app.call("sendIn", queue, HOUR, "user=ada");
+        app.call("sendIn", queue, HOUR, "user=ada");
         app.call("send", other, "n=a");
-        app.call("cancel", queue, "2027-1");
-        assertEquals(0, app.logged("lacks the field") + app.logged("looks like a job's ID"));
+        assertEquals(0, app.logged("lacks the field"));
         for (int i = 0; i < 2; i++) {
             app.call("send", queue, "n=a");
-            assertEquals("NOT_FOUND", app.call("cancel", queue, id));
         }
         assertEquals(1, app.logged("lacks the field 'user'"));
-        assertEquals(1, app.logged("looks like a job's ID"));
     }
 }

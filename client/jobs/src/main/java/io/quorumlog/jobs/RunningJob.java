@@ -1,0 +1,31 @@
+package io.quorumlog.jobs;
+
+import java.util.Optional;
+
+/** Tells a call from which job's handler it comes. */
+final class RunningJob {
+    private static final ScopedValue<Job> JOB = ScopedValue.newInstance();
+
+    private RunningJob() {}
+
+    static void callHandler(final JobHandler handler, final Job job) throws Exception {
+        ScopedValue.where(JOB, job).call(() -> {
+            handler.handle(job);
+            return true;
+        });
+    }
+
+    /** Returns the job whose handler runs in this thread, if it is from this queue. */
+    static Optional<Job> of(final String queue) {
+        return JOB.isBound() && JOB.get().queue().equals(queue) ? Optional.of(JOB.get()) : Optional.empty();
+    }
+
+    /** Returns the serial of that job, if it is tracked under this key. */
+    static Optional<String> serial(final String queue, final String key) {
+        return of(queue)
+                .map(Job::id)
+                .filter(id -> JobReference.isId(id)
+                        && key.equals(JobReference.ofId(id).key()))
+                .map(id -> id.substring(0, id.indexOf(':')));
+    }
+}
