@@ -11,6 +11,7 @@ from billiard.einfo import ExceptionInfo
 from celery.exceptions import Reject, Retry
 from celery.worker import state
 
+from .._values.credentials import mask_credentials
 from .._values.log import log
 from .._values.reasons import describe
 from .._values.stacks import stack_of
@@ -77,7 +78,7 @@ def _has_finished(result: Any, canceled_at: float) -> bool:
 
 
 def _failed_attempt(error: Exception) -> _FailedAttempt:
-    return _FailedAttempt(f"{type(error).__name__}: {error}", stack_of(error))
+    return _FailedAttempt(mask_credentials(f"{type(error).__name__}: {error}"), stack_of(error))
 
 
 class TaskRun:
