@@ -112,7 +112,7 @@ export interface ConnectionOptions {
     tlsKey?: string;
     /** For how long a call is retried during an outage, by default 30 seconds. Workers wait indefinitely. */
     timeout?: number;
-    /** It gets a failure's reason in the message, and the error. By default, messages and stacks go to the console. */
+    /** It gets a failure's reason in the message, and an error with only a message and a stack. By default, the console. */
     logger?: Record<'info' | 'warn' | 'error', (message: string, error?: unknown) => void>;
     /** The first one is outermost. */
     middleware?: readonly Middleware[];
