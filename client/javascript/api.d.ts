@@ -528,13 +528,9 @@ export interface Outbox {
     schedule<F extends object>(key: string, when: Date | number, fields: FieldsOf<F>): Promise<void>;
     /**
      * Adds a tracked job like {@link Queue.submit}, unless another one holds its key when the relay gets to this row.
-     * The outbox needs the upgrade that the command `outbox schema --submit` prints.
      */
     submit<F extends object>(fields: FieldsOf<F>, options: SubmitOptions & {key: string}): Promise<void>;
-    /**
-     * Cancels the scheduled job with this key, unless it is due before the relay gets to this row. After the upgrade
-     * for `submit`, it also cancels tracked jobs, like {@link Queue.cancel}.
-     */
+    /** Cancels like {@link Queue.cancel}, but only once the relay gets to this row. */
     cancel(key: string): Promise<void>;
 }
 
