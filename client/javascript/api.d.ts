@@ -345,7 +345,7 @@ export interface Queue {
      * Cancels the scheduled or recurring job with this key, and tells whether there was one. Null means that no job has
      * the key now, but a reply was lost, so it is unknown whether this call has stopped one. It also cancels the
      * key's tracked jobs that are scheduled, ready or retrying. If no job has this key, and it is a tracked job's ID,
-     * it cancels only that job.
+     * it cancels only that job. It rejects if it has canceled nothing, and the key is an ID from send or sendIn.
      */
     cancel(key: string): Promise<boolean | null>;
     /**
@@ -399,7 +399,8 @@ export interface SubmitOptions {
     key?: string | undefined;
     /**
      * For how long a job holds its key, by default until it has ended. Use `started` if a change during a run needs
-     * another run, which may then overlap it. Use one mode per key.
+     * another run, which may then overlap it. Use one mode per key. Without this option, a job's own handler may submit
+     * its key with `delay` or `at`, which adds the key's next job.
      */
     until?: 'ended' | 'started' | undefined;
     /**

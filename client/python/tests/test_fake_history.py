@@ -3,7 +3,7 @@ import unittest
 from scripted_link import FIELDS
 from scripted_retries import fail
 
-from quorumlog import Job, JobResult, Postpone, Reject, RetryPolicy, WorkerInfo
+from quorumlog import Job, JobNotDone, JobResult, Postpone, Reject, RetryPolicy, WorkerInfo
 from quorumlog.testing import FakeJobs
 
 
@@ -98,6 +98,18 @@ class FakeHistoryTest(unittest.TestCase):
         self.jobs.worker(self.mail, on_dead=lambda job: states.append(handle.status().state)).start(fail)
         self.assertEqual(1, len(self.jobs.run_worker(self.mail)))
         self.assertEqual(["dead", "unknown"], [*states, handle.status().state])
+
+    def test_wait_gets_the_error_of_a_job_whose_letter_is_not_kept(self) -> None:
+        self.jobs.declare("mail", attempts=1, keep_dead=0, update=True)
+        handle = self.mail.submit(FIELDS, key="k")
+        self.jobs.worker(self.mail).start(fail)
+        self.jobs.run_worker(self.mail)
+        for each in (handle, self.mail.job("k"), self.mail.job(handle.id)):
+            with self.assertRaises(JobNotDone) as raised:
+                each.wait()
+            self.assertEqual(("dead", handle.id), (raised.exception.status.state, raised.exception.status.id))
+            self.assertTrue(raised.exception.status.error)
+        self.assertEqual("unknown", handle.status().state)
 
     def test_run_of_a_recurring_job_follows_its_overlap(self) -> None:
         answers: list[bool | None] = []

@@ -5,7 +5,7 @@
 /** @import * as api from '../../api.js' */
 /** @import {Row, Timing} from '../producer/outbox-row.js' */
 const {isUtf8} = require('node:buffer');
-const {checkOptions, KEY, millis, refuseExtra, required} = require('../values/fields.js');
+const {checkOptions, KEY, millis, refuseExtra, wellFormed} = require('../values/fields.js');
 const {withCauses} = require('../values/reasons.js');
 const {insertWithCallback, isCallback} = require('../producer/outbox-callback.js');
 const {insertWithClient, isClient, tableIn} = require('../producer/outbox-client.js');
@@ -124,7 +124,7 @@ function timingOf(when) {
 
 /** @param {string} key */
 function checkedKey(key) {
-    const bytes = Buffer.byteLength(required(key));
+    const bytes = Buffer.byteLength(wellFormed(key));
     if (bytes > MAX_KEY_BYTES) {
         throw new RangeError(`a key in the outbox must have 1 to 1,024 bytes, but has ${bytes}`);
     }

@@ -6,6 +6,7 @@
 /** @import {HandlerOptions} from '../values/handler-options.js' */
 /** @import {HandlerContext} from '../values/job.js' */
 /** @import {Policy} from '../setup/setup.js' */
+const {callHandler} = require('../values/running-job.js');
 const {markUnhandled} = require('../values/unreadable.js');
 const {asFunction, routesOf} = require('./job-router.js');
 
@@ -86,7 +87,7 @@ class Dispatcher {
             }
         };
         this.#choose(job, context, policy, chosen ? [chosen, this.#defaults] : [this.#defaults]);
-        return this.#handler(job);
+        return callHandler(this.#handler, job);
     }
 
     /**

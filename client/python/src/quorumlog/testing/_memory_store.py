@@ -1,5 +1,6 @@
 """Reads and changes the jobs of a queue in the test client."""
 
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
@@ -8,7 +9,7 @@ from datetime import datetime
 from .._tracked.history import FailedAttempt
 from .._tracked.job_record import CANCELABLE, RETRIABLE, UNFINISHED, JobRecord, JobState
 from .._tracked.job_store import MAX_RECORDS, JobStore, Verdict
-from .._values.reference import Reference
+from .._values.reference import PLAIN_ID, Reference
 from ._recorder import Recorder
 from ._tracked_recording import TrackedRecording
 
@@ -16,6 +17,7 @@ from ._tracked_recording import TrackedRecording
 class MemoryStore(JobStore):
     longest_wait = 0.9
     timeout_advice = "; the test client runs jobs only in drain"
+    plain_id = re.compile(rf"0-[0-9]+|{PLAIN_ID.pattern}")
 
     def __init__(self, queue: str, recorder: Recorder) -> None:
         super().__init__(queue)
@@ -24,6 +26,12 @@ class MemoryStore(JobStore):
     def get(self, references: Sequence[Reference], *, is_full: bool, retries: bool = True) -> list[JobRecord]:
         with self._locked() as (recording, now):
             return [self._completed(recording.find(each, now), is_full) for each in references]
+
+    def poll(self, references: Sequence[Reference], *, is_full: bool) -> list[JobRecord]:
+        """A test waits only after the run, so it gets what a wait during the run would have seen in a cluster."""
+        with self._locked() as (recording, _):
+            records = self.find(references, is_full=is_full)
+            return [recording.find_trimmed(each) if each.state == "unknown" else each for each in records]
 
     def pages(
         self, states: Sequence[JobState], newest_first: bool = False, size: int = MAX_RECORDS

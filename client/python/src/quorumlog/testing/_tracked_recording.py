@@ -33,6 +33,7 @@ class TrackedRecording(Recording):
         self.canceled_runs: set[Job] = set()
         self.history = RecordedHistory()
         self._taken: dict[int, JobRecord] = {}  # The jobs that run or have ended.
+        self._trimmed: dict[Reference, JobRecord] = {}  # The dead jobs that keep_dead has deleted.
         self._runs: dict[int, Job] = {}
         self._superseded: set[int] = set()  # The running jobs that a replacement has passed over.
         self._numbers_by_reference: dict[Reference, int] = {}
@@ -68,7 +69,8 @@ class TrackedRecording(Recording):
 
     def _holder(self, new: NewTrackedJob, now: datetime) -> JobRecord | None:
         latest = self.find(Reference.of_key(new.key), now)
-        return latest if latest.state in (_REPLACEABLE if new.replace else _HOLDING[new.until]) else None
+        until = new.until if new.predecessor in (None, latest.reference.prefix) else "ended"
+        return latest if latest.state in (_REPLACEABLE if new.replace else _HOLDING[until]) else None
 
     def _submit(self, new: NewTrackedJob, serial: str, now: datetime) -> str:
         number = next(self._numbers)
@@ -94,6 +96,12 @@ class TrackedRecording(Recording):
         if self._scheduled(key, now) and not (latest and latest.state in UNFINISHED):
             return JobRecord(reference, "untracked")
         return latest if latest and latest.state != "unknown" else JobRecord(reference, "unknown")
+
+    def find_trimmed(self, unknown: JobRecord) -> JobRecord:
+        reference = unknown.reference
+        if reference.is_key:
+            reference = self._latest_by_key.get(reference.name.decode()) or reference.as_id() or reference
+        return self._trimmed.get(reference, unknown)
 
     def select(self, states: Sequence[JobState], now: datetime) -> list[JobRecord]:
         records = (self._describe(number, now) for number in sorted([*self.jobs, *self._taken]))
@@ -210,6 +218,7 @@ class TrackedRecording(Recording):
         dead = self.select(["dead"], now)
         for record in dead[: max(0, len(dead) - kept)]:
             self._remove(record)
+            self._trimmed[record.reference] = record
             self.history.progress.pop(record.reference, None)
 
     def _remove(self, record: JobRecord) -> None:

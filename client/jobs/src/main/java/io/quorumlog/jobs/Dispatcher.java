@@ -72,7 +72,7 @@ final class Dispatcher {
             }
         };
         choose(job, policy, route == null ? List.of(defaults) : List.of(route.rules(), defaults));
-        Warnings.callHandler(wrapped, job);
+        RunningJob.callHandler(wrapped, job);
     }
 
     /** Takes each option from the first source that has it. */

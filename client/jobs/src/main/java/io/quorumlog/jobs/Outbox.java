@@ -147,7 +147,7 @@ public final class Outbox {
     }
 
     private static String checked(final String key) {
-        final int bytes = key.getBytes(UTF_8).length;
+        final int bytes = JobReference.checkedText("key", key).getBytes(UTF_8).length;
         if (bytes == 0 || bytes > MAX_KEY_BYTES) {
             throw new IllegalArgumentException("a key in the outbox must have 1 to 1,024 bytes, but has " + bytes);
         }

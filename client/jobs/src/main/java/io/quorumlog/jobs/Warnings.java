@@ -74,10 +74,6 @@ final class Warnings {
         }
     }
 
-    static void callHandler(final JobHandler handler, final Job job) throws Exception {
-        RunningJob.callHandler(handler, job);
-    }
-
     void onSubmitted(final String queue, final String id) {
         final Job own = RunningJob.of(queue).orElse(null);
         if (own != null && own.id().equals(id) && !hasWarnedOfOwnKey.getAndSet(true)) {
