@@ -89,8 +89,8 @@ public final class QuorumLogAutoConfiguration {
     @ConditionalOnProperty(name = "quorumlog.transaction-warning-enabled", matchIfMissing = true)
     static final class TransactionConfiguration {
         @Bean
-        static TransactionWarning quorumlogTransactionWarning() {
-            return new TransactionWarning();
+        static TransactionGuard quorumlogTransactionGuard() {
+            return new TransactionGuard();
         }
     }
 

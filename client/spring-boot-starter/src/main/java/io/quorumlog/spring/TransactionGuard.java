@@ -23,7 +23,7 @@ import org.springframework.util.ReflectionUtils;
  * Warns once of a job that is sent directly inside a transaction that may write. It follows each transaction from its start, because
  * Spring still calls one active during the callbacks after its commit.
  */
-final class TransactionWarning implements BeanPostProcessor {
+final class TransactionGuard implements BeanPostProcessor {
     private static final String TEST_TRANSACTION = "org.springframework.test.context.transaction.TestTransaction";
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -43,7 +43,7 @@ final class TransactionWarning implements BeanPostProcessor {
 
     private void check() {
         if (!hasWarned.get() && isBeforeCommit() && !isInTransactionalTest() && !hasWarned.getAndSet(true)) {
-            LogFactory.getLog(TransactionWarning.class)
+            LogFactory.getLog(TransactionGuard.class)
                     .warn(sender() + " sends a job directly inside a transaction, so the job can run before the commit,"
                             + " or after a rollback; send it through the outbox (the bean JobOutbox), or after the"
                             + " commit; to turn this warning off, set quorumlog.transaction-warning-enabled=false");

@@ -57,7 +57,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Only a direct send before the commit of a transaction that may write gets the warning. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
-final class TransactionWarningIT {
+final class TransactionGuardIT {
     private static final Map<String, String> FIELDS = Map.of("to", "ada");
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -185,10 +185,10 @@ final class TransactionWarningIT {
         commit(() -> call.accept(mail()));
         commit(this::send);
         assertEquals(1, warnings(output).size());
-        assertTrue(warnings(output).get(0).contains("TransactionWarningIT.lambda$sends"), output::getAll);
+        assertTrue(warnings(output).get(0).contains("TransactionGuardIT.lambda$sends"), output::getAll);
     }
 
-    static List<Consumer<TransactionWarningIT>> earlySends() {
+    static List<Consumer<TransactionGuardIT>> earlySends() {
         return List.of(
                 test -> test.context.publishEvent(new BeforeCommit(test::send)),
                 test -> test.commit(PROPAGATION_NESTED, test::send),
@@ -201,7 +201,7 @@ final class TransactionWarningIT {
 
     @ParameterizedTest
     @MethodSource("earlySends")
-    void anyOpenTransactionCounts(final Consumer<TransactionWarningIT> work, final CapturedOutput output) {
+    void anyOpenTransactionCounts(final Consumer<TransactionGuardIT> work, final CapturedOutput output) {
         start();
         commit(() -> work.accept(this));
         assertEquals(1, warnings(output).size());
