@@ -34,7 +34,6 @@ import org.springframework.boot.convert.DurationUnit;
  * @param queues the queues to declare at startup, by their names
  * @param recurring the recurring jobs to register at startup, by their keys
  * @param outbox the relay for jobs that are sent in a database transaction
- * @param transactionWarningEnabled whether the first direct send inside a transaction logs a warning
  */
 @ConfigurationProperties(prefix = "quorumlog", ignoreUnknownFields = false)
 public record QuorumLogProperties(
@@ -49,8 +48,7 @@ public record QuorumLogProperties(
         @DefaultValue("true") boolean workersEnabled,
         @DefaultValue Map<String, Queue> queues,
         @DefaultValue Map<String, Recurring> recurring,
-        @DefaultValue OutboxProperties outbox,
-        @DefaultValue("true") boolean transactionWarningEnabled) {
+        @DefaultValue OutboxProperties outbox) {
     /**
      * The options of a queue, as in {@code QueueOptions}. The rate is a number of jobs per {@code rateSpan}. An existing queue gets the
      * order, limit, rate and tracking that it lacks, but removing an option turns nothing off. With {@code update}, it also gets the given

@@ -184,12 +184,13 @@ final class OutboxTransactionsIT {
     }
 
     @Test
-    void aRollbackUndoesReplacementsAndCancellationsButNoDirectSend() {
+    void aRollbackUndoesReplacementsAndCancellationsButNoSendOfAnotherThread() {
         commit(jpa, () -> List.of("a", "b").forEach(key -> schedule(key, key)));
         rollBack(jpa, () -> {
             schedule("a", "replacement");
             outbox.cancel("mail", "b");
-            test.jobs().queue("mail").send(Map.of("to", "direct"));
+            CompletableFuture.runAsync(() -> test.jobs().queue("mail").send(Map.of("to", "direct")))
+                    .join();
             assertEquals(List.of("replacement", "direct"), recorded());
         });
         assertEquals(List.of("a", "b", "direct"), recorded());

@@ -1,6 +1,8 @@
 package io.quorumlog.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
@@ -8,7 +10,9 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_SUPPORTS;
 
+import io.quorumlog.jobs.JobHandle;
 import io.quorumlog.jobs.JobQueue;
+import io.quorumlog.jobs.JobState;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.Rule;
@@ -25,18 +29,12 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -44,6 +42,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -54,8 +53,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Only a direct send before the commit of a transaction that may write gets the warning. */
-@ExtendWith(OutputCaptureExtension.class)
+/** Only a direct call before the commit of a transaction that may write is refused. */
 @Tag("slow")
 final class TransactionGuardIT {
     private static final Map<String, String> FIELDS = Map.of("to", "ada");
@@ -104,21 +102,13 @@ final class TransactionGuardIT {
         postgres.close();
     }
 
-    /** The applications of other test classes turn logging off for the whole JVM. */
-    @BeforeEach
-    void showWarnings() {
-        LoggingSystem.get(getClass().getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
-    }
-
     @AfterEach
     void closeApplication() {
         context.close();
     }
 
-    private void start(final String... properties) {
-        TestPropertyValues.of(properties)
-                .and("quorumlog.queues.mail.tracked=true")
-                .applyTo(context);
+    private void start() {
+        TestPropertyValues.of("quorumlog.queues.mail.tracked=true").applyTo(context);
         context.register(Shop.class);
         context.refresh();
     }
@@ -153,16 +143,13 @@ final class TransactionGuardIT {
         });
     }
 
-    private static List<String> warnings(final CapturedOutput output) {
-        return output.getAll()
-                .lines()
-                .filter(line -> line.contains("JobOutbox"))
-                .toList();
+    private void assertRecorded(final int jobs) {
+        assertEquals(jobs, context.getBean(TestJobs.class).recorded("mail").size());
     }
 
-    private void assertNoWarning(final int jobs, final CapturedOutput output) {
-        assertEquals(jobs, context.getBean(TestJobs.class).recorded("mail").size());
-        assertEquals(List.of(), warnings(output));
+    private void assertRefused(final Runnable work) {
+        final Exception error = assertThrows(IllegalTransactionStateException.class, () -> commit(work));
+        assertTrue(error.toString().matches(".*JobOutbox.*after the commit.*"), error::toString);
     }
 
     static List<Consumer<JobQueue>> sends() {
@@ -180,12 +167,31 @@ final class TransactionGuardIT {
 
     @ParameterizedTest
     @MethodSource("sends")
-    void eachKindOfSendWarnsOnceAndNamesItsCaller(final Consumer<JobQueue> call, final CapturedOutput output) {
+    void eachKindOfSendIsRefused(final Consumer<JobQueue> call) {
         start();
-        commit(() -> call.accept(mail()));
-        commit(this::send);
-        assertEquals(1, warnings(output).size());
-        assertTrue(warnings(output).get(0).contains("TransactionGuardIT.lambda$sends"), output::getAll);
+        assertRefused(() -> call.accept(mail()));
+        assertRecorded(0);
+    }
+
+    static List<Consumer<JobQueue>> changes() {
+        return List.of(
+                queue -> queue.cancel("reminder"),
+                queue -> queue.cancelAll(JobState.SCHEDULED),
+                queue -> queue.retryAll(JobState.SCHEDULED),
+                queue -> queue.job("reminder").cancel(),
+                queue -> queue.job("reminder").retry());
+    }
+
+    @ParameterizedTest
+    @MethodSource("changes")
+    void aCancellationOrRetryIsRefusedUntilAfterTheCommit(final Consumer<JobQueue> call) {
+        start();
+        final JobHandle reminder =
+                mail().submit(Submission.of(FIELDS).key("reminder").delay(DAY));
+        assertRefused(() -> call.accept(mail()));
+        commit(() -> assertEquals(JobState.SCHEDULED, reminder.status().state()));
+        commit(() -> afterCommit(() -> call.accept(mail())));
+        assertNotEquals(JobState.SCHEDULED, reminder.status().state());
     }
 
     static List<Consumer<TransactionGuardIT>> earlySends() {
@@ -201,14 +207,14 @@ final class TransactionGuardIT {
 
     @ParameterizedTest
     @MethodSource("earlySends")
-    void anyOpenTransactionCounts(final Consumer<TransactionGuardIT> work, final CapturedOutput output) {
+    void anyOpenTransactionCounts(final Consumer<TransactionGuardIT> work) {
         start();
-        commit(() -> work.accept(this));
-        assertEquals(1, warnings(output).size());
+        assertRefused(() -> work.accept(this));
+        assertRecorded(0);
     }
 
     @Test
-    void aSendAfterTheEndGetsNoWarningEvenInAMethodThatJoins(final CapturedOutput output) {
+    void aSendAfterTheEndIsAllowedEvenInAMethodThatJoins() {
         start();
         for (final Runnable work : List.<Runnable>of(this::send, () -> commit(this::send))) {
             commit(() -> afterCommit(work));
@@ -218,11 +224,11 @@ final class TransactionGuardIT {
                 status.setRollbackOnly();
             });
         }
-        assertNoWarning(6, output);
+        assertRecorded(6);
     }
 
     @Test
-    void withoutATransactionThatMayWriteThereIsNoWarning(final CapturedOutput output) {
+    void withoutATransactionThatMayWriteASendIsAllowed() {
         start();
         send();
         commit(PROPAGATION_SUPPORTS, this::send);
@@ -230,24 +236,18 @@ final class TransactionGuardIT {
         final TransactionTemplate reading = transaction(PROPAGATION_REQUIRED);
         reading.setReadOnly(true);
         reading.executeWithoutResult(status -> send());
-        assertNoWarning(4, output);
+        assertRecorded(4);
     }
 
     @Test
-    void theOutboxFollowUpsAndEmptyListsGetNoWarning(final CapturedOutput output) throws Exception {
+    void theOutboxFollowUpsAndEmptyListsAreAllowed() throws Exception {
         start();
         commit(() -> context.getBean(JobOutbox.class).send("mail", FIELDS));
+        commit(() -> context.getBean(JobOutbox.class).cancel("mail", "reminder"));
         commit(() -> mail().sendAll(List.of()));
         context.getBean(Jobs.class).queue("orders").send(FIELDS);
         context.getBean(TestJobs.class).drain("orders", job -> commit(() -> job.followUp("mail", FIELDS)));
-        assertNoWarning(2, output);
-    }
-
-    @Test
-    void aPropertyTurnsItOff(final CapturedOutput output) {
-        start("quorumlog.transaction-warning-enabled=false");
-        commit(this::send);
-        assertNoWarning(1, output);
+        assertRecorded(2);
     }
 
     @Nested
@@ -256,10 +256,10 @@ final class TransactionGuardIT {
     class TransactionalTest {
         @Test
         @Transactional
-        void itsOwnTransactionGetsNoWarning(@Autowired final Jobs jobs, final CapturedOutput output) {
+        void itsOwnTransactionIsAllowed(@Autowired final Jobs jobs, @Autowired final TestJobs test) {
             assertTrue(TransactionSynchronizationManager.isActualTransactionActive());
             jobs.queue("mail").send(FIELDS);
-            assertEquals(List.of(), warnings(output));
+            assertEquals(1, test.recorded("mail").size());
         }
     }
 }
