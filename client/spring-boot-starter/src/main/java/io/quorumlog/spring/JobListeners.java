@@ -107,12 +107,12 @@ public final class JobListeners {
             uncreated.remove(bean);
             try {
                 registration.add(context.getBean(bean), method, listener);
+                if (Libraries.HAS_TRANSACTIONS) {
+                    RollbackCheck.requireRollbackOnInterrupt(context, method, type);
+                }
             } catch (RuntimeException e) {
                 throw new IllegalStateException(
                         "@" + annotation.getSimpleName() + " on " + method + " can't be used: " + e.getMessage(), e);
-            }
-            if (Libraries.HAS_TRANSACTIONS) {
-                RollbackCheck.warnIfInterruptCommits(context, method, type);
             }
         });
     }

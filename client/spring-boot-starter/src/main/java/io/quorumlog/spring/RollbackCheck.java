@@ -2,13 +2,13 @@ package io.quorumlog.spring;
 
 import java.lang.reflect.Method;
 import java.util.Set;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 /** By default, Spring commits a transaction after a checked exception, and a shutdown stops a listener with one. */
@@ -21,16 +21,15 @@ final class RollbackCheck {
     private RollbackCheck() {}
 
     /** Asks Spring for the rules, which may come from the class, from Jakarta's annotation or from a global default. */
-    static void warnIfInterruptCommits(final BeanFactory beans, final Method method, final Class<?> type) {
+    static void requireRollbackOnInterrupt(final BeanFactory beans, final Method method, final Class<?> type) {
         final boolean commits = beans.getBeanProvider(TransactionAttributeSource.class).stream()
                 .anyMatch(source -> commitsOnInterrupt(source.getTransactionAttribute(method, type)));
         final boolean canThrow = KotlinDetector.isKotlinType(type)
                 || ReflectionUtils.declaresException(method, InterruptedException.class);
-        if (commits && canThrow) {
-            LogFactory.getLog(RollbackCheck.class)
-                    .warn("the listener " + method + " would commit half of its work if a shutdown interrupts it,"
-                            + " and its job would run again; use @Transactional(rollbackFor = Exception.class)");
-        }
+        Assert.isTrue(
+                !commits || !canThrow,
+                "its transaction would commit half of its work if a shutdown interrupts it, and its job would run again;"
+                        + " use @Transactional(rollbackFor = Exception.class), or rollbackOn with Jakarta's annotation");
     }
 
     private static boolean commitsOnInterrupt(final @Nullable TransactionAttribute rules) {

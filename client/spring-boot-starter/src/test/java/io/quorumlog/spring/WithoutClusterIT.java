@@ -2,7 +2,6 @@ package io.quorumlog.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -197,14 +196,38 @@ class WithoutClusterIT {
 
     @EnableTransactionManagement
     @Transactional
-    static class Transactions {
+    static class Commits {
         @JobListener(queues = "a")
-        void commits() throws Exception {}
+        void transfer() throws Exception {}
+    }
 
-        @JobListener(queues = "b")
+    @EnableTransactionManagement
+    static class CommitsDespiteARule {
+        @JobListener(queues = "a")
         @Transactional(rollbackFor = IOException.class)
-        void alsoCommits() throws InterruptedException {}
+        void transfer() throws InterruptedException {}
+    }
 
+    @EnableTransactionManagement
+    static class CommitsForADeadJob {
+        @JobListener(queues = "a")
+        void run() {}
+
+        @DeadJobListener(queues = "a")
+        @Transactional
+        void transfer() throws InterruptedException {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Commits.class, CommitsDespiteARule.class, CommitsForADeadJob.class})
+    void aListenerThatWouldCommitOnAnInterruptFailsTheStart(final Class<?> bean) {
+        final Exception error = assertThrows(IllegalStateException.class, () -> start(bean));
+        assertTrue(error.toString().matches(".*transfer\\(\\).*rollbackFor = Exception.class.*"), error::toString);
+    }
+
+    @EnableTransactionManagement
+    @Transactional
+    static class Transactions {
         @JobListener(queues = "c")
         @Transactional(rollbackFor = Exception.class)
         void safeByRule() throws Exception {}
@@ -218,10 +241,9 @@ class WithoutClusterIT {
     }
 
     @Test
-    void onlyListenersThatWouldCommitOnAnInterruptGetAWarning(final CapturedOutput output) {
+    void otherTransactionalListenersStart() {
         start(Transactions.class);
-        assertTrue(Stream.of(".commits()", ".alsoCommits()", "rollbackFor").allMatch(output.getAll()::contains));
-        assertFalse(output.getAll().contains("safeBy"));
+        assertTrue(context.isActive());
     }
 
     @ParameterizedTest
