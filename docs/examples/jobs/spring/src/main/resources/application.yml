@@ -1,3 +1,6 @@
+spring:
+  application:
+    name: mailer
 quorumlog:
   queues:
     mail:

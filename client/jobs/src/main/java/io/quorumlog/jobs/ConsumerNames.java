@@ -7,8 +7,7 @@ import java.util.UUID;
 
 /** Makes unique consumer names, in which an operator can recognize the host and the process. */
 final class ConsumerNames {
-    private static final String PROCESS =
-            hostName() + "-" + ProcessHandle.current().pid() + "-";
+    static final String PROCESS = hostName() + "-" + ProcessHandle.current().pid() + "-";
 
     private ConsumerNames() {}
 

@@ -6,4 +6,9 @@ package io.quorumlog.jobs;
  * @param name its host, its process ID and a random part, which changes after a lost reply
  * @param running how many of the queue's jobs it has
  */
-public record WorkerInfo(String name, long running) {}
+public record WorkerInfo(String name, long running) {
+    /** Returns whether its name has the host and the ID of this process. */
+    public boolean isInThisProcess() {
+        return name.startsWith(ConsumerNames.PROCESS);
+    }
+}

@@ -4,10 +4,13 @@ import io.quorumlog.jobs.JobQueue;
 import io.quorumlog.jobs.JobResult;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.JobsException;
+import io.quorumlog.jobs.TestJobs;
 import io.quorumlog.jobs.Worker;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +45,13 @@ final class JobWorkers
     private final List<Supplier<Worker>> starters = new ArrayList<>();
 
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    private final List<RecurringSchedule> schedules = new ArrayList<>();
+
+    /** Each ends a thread that runs while the workers do. */
+    private final List<Runnable> closers = new ArrayList<>();
+
+    private volatile boolean runsWorkers;
+    private boolean ownsProcess;
     private volatile boolean isReady;
     private volatile boolean isRunning;
 
@@ -86,11 +96,10 @@ final class JobWorkers
         enabled.forEach(this::prepareWorker);
         addBatches(List.copyOf(queues));
         queues.forEach(queue -> setup.add("declare the queue '" + queue + "'", () -> jobs.declareNow(List.of(queue))));
-        properties
-                .recurring()
-                .forEach((key, job) -> setup.add("register the recurring job '" + key + "'", () -> repeat(key, job)));
+        runsWorkers = !enabled.isEmpty();
+        queues.forEach(this::prepareSchedule);
         // Without a web server, only the workers keep the JVM running, and they have yet to start.
-        setup.start(!enabled.isEmpty());
+        setup.start(runsWorkers);
     }
 
     /** A mock, unlike a spy, has a text of its own. Any other call would count as an interaction in the application's test. */
@@ -118,8 +127,17 @@ final class JobWorkers
         }
     }
 
-    private void repeat(final String key, final QuorumLogProperties.Recurring job) {
-        jobs.queue(job.queue()).repeat(key, job.rule(key), job.fields());
+    private void prepareSchedule(final String queue) {
+        final Map<String, QuorumLogProperties.Recurring> declared = new LinkedHashMap<>(properties.recurring());
+        declared.values().removeIf(job -> !job.queue().equals(queue));
+        final String application = context.getEnvironment().getProperty("spring.application.name", "");
+        final var schedule = new RecurringSchedule(jobs.queue(queue), application, runsWorkers, declared);
+        declared.forEach(
+                (key, job) -> setup.add("register the recurring job '" + key + "'", () -> schedule.register(key, job)));
+        // With the test client, a round would add jobs that a test has cleared.
+        if (schedule.needsRounds() && context.getBeanNamesForType(TestJobs.class).length == 0) {
+            schedules.add(schedule);
+        }
     }
 
     private void prepareWorker(final ListenerGroup group) {
@@ -174,6 +192,7 @@ final class JobWorkers
 
     private synchronized void onReady() {
         isReady = true;
+        ownsProcess = FailureExit.ownsProcess();
         start();
     }
 
@@ -191,11 +210,28 @@ final class JobWorkers
     public synchronized void start() {
         isRunning = true;
         startWorkers();
+        if (isReady && closers.isEmpty()) {
+            startThreads();
+        }
+    }
+
+    private void startThreads() {
+        // A release whose workers can't start must not cancel anything.
+        final var rounds = new ScheduleRounds(jobs, schedules, () -> !runsWorkers || !workers.isEmpty());
+        rounds.start();
+        closers.add(rounds::close);
+        if (runsWorkers && ownsProcess) {
+            final var exit = new FailureExit(context, workers);
+            exit.start();
+            closers.add(exit::close);
+        }
     }
 
     @Override
     public synchronized void stop() {
         isRunning = false;
+        closers.forEach(Runnable::run);
+        closers.clear();
         workers.forEach(Worker::stop);
         workers.forEach(Worker::close);
         workers.clear();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -202,6 +203,34 @@ class LifecycleIT extends Applications {
             process.destroyForcibly().waitFor();
         }
         assertEquals("attempt 1", handle.status().result());
+    }
+
+    /** Its thread keeps the JVM running, as a web server does. */
+    static class Server implements DisposableBean {
+        Server() {
+            new Thread(new CompletableFuture<Boolean>()::join).start();
+        }
+
+        @Override
+        public void destroy() {
+            System.out.println("destroyed");
+        }
+    }
+
+    @Test
+    void aProcessWhoseWorkerHasFailedClosesItsBeansAndExitsWithStatus1() throws Exception {
+        command("XADD", queue, "*", "data", "0");
+        final Process process = launchProcess(
+                Program.class, System.getProperty("java.class.path"), "spring.main.sources=" + Server.class.getName());
+        try (BufferedReader output = process.inputReader(UTF_8)) {
+            assertEquals("started", output.readLine());
+            command("DEL", queue);
+            assertTrue(process.waitFor(90, TimeUnit.SECONDS));
+            assertEquals(1, process.exitValue());
+            assertTrue(output.lines().anyMatch("destroyed"::equals));
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
     }
 
     private Process launchProcess(final Class<?> program, final String classes, final String... properties)
