@@ -19,7 +19,7 @@ from django.core.management import CommandError, call_command
 from django.db import connections, transaction
 from django.tasks import TaskContext, TaskResult, default_task_backend, signals, task
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
-from django.test import override_settings
+from django.test import TestCase, override_settings
 from django.utils import timezone, translation
 from scripted_link import ScriptedTest, raising, until
 from test_outbox import Django
@@ -34,7 +34,10 @@ directory = tempfile.TemporaryDirectory()
 settings.configure(
     INSTALLED_APPS=["quorumlog.django"],
     TASKS={"default": BACKEND},
-    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": f"{directory.name}/db"}},
+    DATABASES={
+        alias: {"ENGINE": "django.db.backends.sqlite3", "NAME": f"{directory.name}/{alias}"}
+        for alias in ("default", "other")
+    },
 )
 django.setup()
 
@@ -159,6 +162,64 @@ class BackendTest(unittest.TestCase):
         self.assertRaisesRegex(CommandError, "concurrency", call_command, "quorumlog_worker", concurrency=0)
 
 
+class TransactionsTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.jobs = FakeJobs()
+        self.enterContext(override_settings(TASKS={"default": BACKEND}))
+        self.enterContext(patch.dict("quorumlog.django.backend._clients", default=self.jobs))
+        self.addCleanup(connections.close_all)
+
+    def sent(self) -> list[object]:
+        return [each.job.json()["args"][0] for each in self.jobs.recorded("default")]
+
+    def test_task_is_sent_at_the_commit_as_it_was_enqueued(self) -> None:
+        argument = ["a"]
+        with patch.object(signals.task_enqueued, "send") as signal, transaction.atomic():
+            echoing.enqueue(argument)
+            argument.clear()
+            self.assertRaises(TypeError, echoing.enqueue, object())
+            self.assertEqual(([], 0), (self.sent(), signal.call_count))
+            transaction.on_commit(lambda: echoing.enqueue("b"))
+        self.assertEqual([["a"], "b"], self.sent())
+
+    def test_rollback_to_a_savepoint_drops_only_its_tasks(self) -> None:
+        with transaction.atomic():
+            echoing.enqueue("kept")
+            with transaction.atomic():
+                echoing.enqueue("dropped")
+                transaction.set_rollback(True)
+        self.assertEqual(["kept"], self.sent())
+
+    def test_rollback_of_any_database_drops_the_task(self) -> None:
+        for failing in ("default", "other", "none"):
+            with transaction.atomic("default"), transaction.atomic("other"):
+                echoing.enqueue(failing)
+                if failing != "none":
+                    transaction.set_rollback(True, failing)
+        self.assertEqual(["none"], self.sent())
+
+    def test_manual_transaction_counts_too(self) -> None:
+        for end in (transaction.rollback, transaction.commit):
+            transaction.set_autocommit(False)
+            echoing.enqueue(end.__name__)
+            end()
+            transaction.set_autocommit(True)
+        self.assertEqual(["commit"], self.sent())
+
+    def test_atomic_block_that_never_runs_callbacks_is_refused(self) -> None:
+        with patch.dict(connections["other"].settings_dict, AUTOCOMMIT=False), transaction.atomic("other"):
+            self.assertRaisesRegex(transaction.TransactionManagementError, "outbox", echoing.enqueue, "a")
+
+    def test_transaction_of_a_test_case_defers_nothing(self) -> None:
+        class Case(TestCase):  # type: ignore[misc]
+            def runTest(self) -> None:
+                with transaction.atomic():
+                    echoing.enqueue("a")
+
+        result = unittest.TestSuite([Case()]).run(unittest.TestResult())
+        self.assertEqual(([], ["a"]), (result.errors, self.sent()))
+
+
 class ResultsTest(unittest.TestCase):
     def setUp(self) -> None:
         self.jobs = FakeJobs()
@@ -204,6 +265,11 @@ class ResultsTest(unittest.TestCase):
         self.assertEqual(("FAILED", CommandError), (result.status, result.errors[0].exception_class))
         self.assertRegex(result.errors[0].traceback, r"^\.\.\.ä+!$")
         self.assertLessEqual(len(str(next(self.jobs.queue("default").list_jobs()).error).encode()), 1024)
+
+    def test_traceback_has_no_credentials_of_a_url(self) -> None:
+        result = self.finish(echoing.enqueue("failed for https://ada:hunter2@example.com/a?api_key=hunter3"))
+        self.assertIn("https://ada:***@example.com/a?api_key=***", result.errors[0].traceback)
+        self.assertNotIn("hunter", str(next(self.jobs.queue("default").list_jobs()).error))
 
     def test_error_message_can_not_pose_as_the_run(self) -> None:
         for time in ("noon", "2020-01-01T00:00:00+00:00"):

@@ -20,6 +20,8 @@ from test_django import BACKEND, division, echoing
 
 from quorumlog import DeadJob, JobsError, RetryPolicy, Worker
 from quorumlog.django import task_options
+from quorumlog.django._recurring import read_recurring
+from quorumlog.django._schedule import Schedule
 from quorumlog.testing import FakeJobs
 
 TWICE = RetryPolicy(attempts=2, delay=7)
@@ -46,6 +48,7 @@ class WorkerTest(unittest.TestCase):
         self.jobs = FakeJobs()
         self.output = io.StringIO()
         dead_jobs.clear()
+        self.enterContext(patch("django.conf.UserSettingsHolder.SETTINGS_MODULE", "shop.settings"))
 
     @contextmanager
     def settings(self, options: dict[str, Any]) -> Iterator[None]:
@@ -76,6 +79,9 @@ class WorkerTest(unittest.TestCase):
         """Starts and stops a worker, and returns the queue, key and rule of each scheduled job."""
         with self.worker(recurring=recurring):
             until(lambda: "Recurring:" in self.output.getvalue())
+        return self.stored()
+
+    def stored(self) -> list[tuple[str, str | None, str | None]]:
         scheduled = [each for name in ("default", "urgent") for each in self.jobs.queue(name).scheduled(100)]
         return [(each.job.queue, each.job.key, each.rule) for each in scheduled]
 
@@ -157,8 +163,8 @@ class WorkerTest(unittest.TestCase):
     def test_other_scheduled_jobs_stay(self) -> None:
         queue = self.jobs.queue("default")
         queue.repeat("by-hand", {}, every=60)
-        queue.repeat("of-other-backend", {"django-backend": ":other"}, every=60)
-        queue.schedule("once", 60, {"django-backend": ":default"})
+        queue.repeat("of-other-backend", {"django-backend": "shop.settings:other"}, every=60)
+        queue.schedule("once", 60, {"django-backend": "shop.settings:default"})
         self.assertEqual(3, len(self.deploy()))
 
     def test_project_cancels_only_its_own_entries(self) -> None:
@@ -170,16 +176,52 @@ class WorkerTest(unittest.TestCase):
             with patch("django.conf.UserSettingsHolder.SETTINGS_MODULE", module):
                 self.assertEqual(keys, {key for _, key, _ in self.deploy(**entries)})
 
-    def test_worker_without_the_option_leaves_the_schedule_alone(self) -> None:
-        with patch("quorumlog.django.management.commands.quorumlog_worker.register") as register:
-            with self.worker():
-                until(lambda: all(each.name != "quorumlog-recurring" for each in threading.enumerate()))
-            register.assert_not_called()
+    def test_project_without_a_name_cancels_nothing(self) -> None:
+        with patch("django.conf.UserSettingsHolder.SETTINGS_MODULE", None):
+            self.assertEqual(self.deploy(digest=DIGEST), self.deploy())
 
-    def test_search_that_reaches_its_limit_is_logged(self) -> None:
-        with patch("quorumlog.django._recurring._MOST_LISTED", 1), self.assertLogs("quorumlog") as logs:
-            self.deploy(digest=DIGEST)
-        self.assertIn("queue cancel default --key NAME", logs.output[0])
+    def test_removing_the_option_cancels_its_entries(self) -> None:
+        self.assertEqual(1, len(self.deploy(digest=DIGEST)))
+        with self.worker():
+            until(lambda: not self.stored())
+
+    def test_worker_without_the_option_needs_no_right_to_list(self) -> None:
+        refusal = JobsError("NOPERM", kind="forbidden")
+        with patch.object(Schedule, "run_round", side_effect=refusal) as run_round, self.worker() as worker:
+            until(lambda: run_round.called)
+            until(lambda: all(each.name != "quorumlog-recurring" for each in threading.enumerate()))
+            self.assertEqual("running", worker.state)
+
+    def test_running_worker_undoes_the_start_of_an_old_one(self) -> None:
+        with patch("quorumlog.django._registration._ROUND_PAUSE", 0.01), self.worker(recurring={"new": DIGEST}):
+            until(lambda: "Recurring:" in self.output.getvalue())
+            expected = self.stored()
+            queue = self.jobs.queue("default")
+            for key in ("old", "new"):
+                queue.repeat(key, {"django-backend": "shop.settings:default"}, every=60)
+            until(lambda: self.stored() == expected)
+
+    def test_two_releases_do_not_undo_each_others_rules_and_the_remaining_one_decides(self) -> None:
+        def start(**periods: int) -> Schedule:
+            entries = {key: {**DIGEST, "cron": None, "every": period} for key, period in periods.items()}
+            schedule = Schedule(queue, read_recurring("default", entries, ()), "shop.settings:default", "own")
+            schedule.register_all()
+            schedule.run_round()
+            return schedule
+
+        def periods() -> dict[str | None, str | None]:
+            return {key: rule for _, key, rule in self.stored()}
+
+        queue = self.jobs.queue("default")
+        self.enterContext(self.settings({}))
+        self.enterContext(self.jobs.worker(queue).start(print))
+        releases = [start(changed=1, removed=2), start(changed=3, added=4)]
+        for release in releases * 5:
+            self.assertEqual({"removed": "every 2s", "changed": "every 3s", "added": "every 4s"}, periods())
+            release.run_round()
+        for _ in range(5):
+            releases[0].run_round()
+        self.assertEqual({"changed": "every 1s", "removed": "every 2s"}, periods())
 
     def test_registration_outlasts_an_outage(self) -> None:
         self.jobs.fail_next_send("unavailable")

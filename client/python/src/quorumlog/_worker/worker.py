@@ -65,6 +65,7 @@ class Worker:
         self._dead_letter_groups = dead_letter_groups  # Only the second worker, which calls on_dead, has them.
         self._dead_job_worker: Worker | None = None
         self._ledger = Ledger(options.concurrency, self._start_run)
+        self._name = self._ledger._consumer  # After a lost reply, it reads under another one.
         longest_hang = options.grace_period if options.fails_when_hung else None
         suffix = "" if dead_letter_groups is None else DEAD_SUFFIX
         order = QueueOrder([queue.name + suffix for queue in queues], options.rotates, options.weights)

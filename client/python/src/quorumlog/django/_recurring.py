@@ -1,7 +1,7 @@
-"""Reads the recurring tasks in a backend's OPTIONS, and makes the cluster's schedule match them."""
+"""Reads the recurring tasks in a backend's OPTIONS."""
 
 import inspect
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, get_args
@@ -11,19 +11,13 @@ from django.tasks import Task
 from django.utils.json import normalize_json
 from django.utils.module_loading import import_string
 
-from .._client.queue import Queue
 from .._setup.setup import Overlap
-from .._values.errors import JobsError
 from .._values.fields import TYPE, Fields, as_json, as_text
-from .._values.log import log
 
 _KEYS = ("task", "args", "kwargs", "queue", "cron", "zone", "every", "overlap")
 
 # This field names a recurring job's owner. A backend never cancels a job without it, or with another owner.
-_DECLARED_BY = "django-backend"
-
-# A queue lists its recurring jobs among all scheduled ones, and a worker's start must not read millions of those.
-_MOST_LISTED = 10_000
+DECLARED_BY = "django-backend"
 
 
 @dataclass(frozen=True)
@@ -61,13 +55,13 @@ def _read_entry(alias: str, key: object, entry: object, queues: Collection[str])
     queue = as_text(entry.get("queue", task.queue_name))
     if queues and queue not in queues:
         raise ValueError(f"the queue {queue!r} is unknown; add it to QUEUES")
-    fields = {TYPE: task.module_path, **as_json(_read_call(task, entry)), _DECLARED_BY: _owner(alias)}
+    fields = {TYPE: task.module_path, **as_json(_read_call(task, entry)), DECLARED_BY: owner_of(alias) or ""}
     return RecurringTask(key, queue, fields, _read_rule(entry))
 
 
-def _owner(alias: str) -> str:
+def owner_of(alias: str) -> str | None:
     """Most projects have the alias "default", and one may list another's queue in order to send tasks to it."""
-    return f"{settings.SETTINGS_MODULE or ''}:{alias}"
+    return f"{settings.SETTINGS_MODULE}:{alias}" if settings.SETTINGS_MODULE else None
 
 
 def _read_call(task: Task, entry: Mapping[str, Any]) -> dict[str, object]:
@@ -89,30 +83,3 @@ def _read_rule(entry: Mapping[str, Any]) -> dict[str, Any]:
     if isinstance(rule["every"], int | float | timedelta) and rule["cron"] is None and rule["zone"] is None:
         return rule
     raise ValueError("it needs either 'cron' as text, with an optional 'zone', or 'every' as seconds or a timedelta")
-
-
-def register(alias: str, tasks: Sequence[RecurringTask], names: Collection[str], queue: Callable[[str], Queue]) -> None:
-    """Adds or updates the tasks, and then cancels the backend's other ones in the named queues.
-
-    Any number of workers can do so at any time, because repeating a rule neither adds nor postpones a run.
-    """
-    for task in tasks:
-        try:
-            queue(task.queue).repeat(task.key, task.fields, **task.rule)
-        except JobsError as error:
-            raise JobsError(f"could not register the recurring task {task.key!r}: {error}", kind=error.kind) from error
-    for name in dict.fromkeys([*names, *(task.queue for task in tasks)]):
-        _cancel_others(alias, queue(name), {task.key for task in tasks if task.queue == name})
-
-
-def _cancel_others(alias: str, queue: Queue, declared: set[str]) -> None:
-    owner = _owner(alias).encode()
-    listed = queue.scheduled(_MOST_LISTED)
-    for each in listed:
-        key = each.job.key
-        if each.rule and key and key not in declared and each.job.fields.get(_DECLARED_BY) == owner:
-            queue.cancel(key)
-            log.warning("canceled the recurring task %r of %r, because the settings no longer have it", key, queue.name)
-    if len(listed) == _MOST_LISTED:
-        message = "only the next %s scheduled jobs of %r were searched for removed recurring tasks; %s"
-        log.warning(message, _MOST_LISTED, queue.name, f"to cancel one, run: queue cancel {queue.name} --key NAME")

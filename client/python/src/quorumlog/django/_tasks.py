@@ -19,6 +19,7 @@ from django.utils import timezone
 from django.utils.module_loading import autodiscover_modules
 
 from .._tracked.job_handle import JobStatus
+from .._values.credentials import mask_credentials
 from .._values.fields import TYPE, Fields, as_json
 from .._values.job import Job, check_handler
 from .._values.job_type import JobType
@@ -160,4 +161,4 @@ def _describe(error: BaseException) -> TaskError:
     if isinstance(error, UnusableValue) and error.__cause__:  # Django's own backends report the cause.
         error = error.__cause__
     path = f"{type(error).__module__}.{type(error).__qualname__}"
-    return TaskError(exception_class_path=path, traceback="".join(traceback.format_exception(error)))
+    return TaskError(exception_class_path=path, traceback=mask_credentials("".join(traceback.format_exception(error))))

@@ -15,6 +15,7 @@ import inspect
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from django.core import checks
@@ -31,9 +32,10 @@ from .._client.queue import Queue
 from .._setup.setup import unless
 from .._tracked.job_handle import JobStatus
 from .._values.errors import JobsError
-from .._values.fields import as_text
+from .._values.fields import Fields, as_text
 from .._values.job import check_handler
 from .._worker.handler_options import HandlerOptions
+from ._commit import after_commit
 from ._connections import DatabaseConnections
 from ._recurring import RecurringTask, read_recurring
 from ._results import TrackedResult
@@ -90,29 +92,27 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
         return _queues[self.alias, name]
 
     def enqueue(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
+        """Inside a transaction, it sends the task when that commits. A wrong argument raises at once."""
         self.validate_task(task)
-        result = self._submit(task, args, kwargs) if self._is_tracked else self._send(task, args, kwargs)
-        signals.task_enqueued.send(type(self), task_result=result)
-        return result
-
-    def _send(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
-        result = new_result(task, args, kwargs)
-        queue = self.queue(task.queue_name)
-        if task.run_after is None:
-            queue.send(job_fields(result))
-        elif timezone.is_aware(task.run_after):
-            queue.send_at(task.run_after, job_fields(result))
-        else:
-            queue.send_at(task.run_after.astimezone(), job_fields(result))
-        return result
-
-    def _submit(self, task: Task, args: Sequence[object], kwargs: Mapping[str, object]) -> TaskResult:
-        result = new_result(task, args, kwargs, TrackedResult)
+        result = new_result(task, args, kwargs, TrackedResult if self._is_tracked else TaskResult)
         key = result.id
-        result = replace(result, id=f"{as_text(task.queue_name)}:{key}")
-        at = None if task.run_after is None else task.run_after.astimezone()
-        self.queue(task.queue_name).submit(job_fields(result), key=key, at=at)
+        if self._is_tracked:
+            result = replace(result, id=f"{as_text(task.queue_name)}:{key}")
+        after_commit(partial(self._send, result, key, job_fields(result)))
         return result
+
+    def _send(self, result: TaskResult, key: str, fields: Fields) -> None:
+        task = result.task
+        queue = self.queue(task.queue_name)
+        if self._is_tracked:
+            queue.submit(fields, key=key, at=None if task.run_after is None else task.run_after.astimezone())
+        elif task.run_after is None:
+            queue.send(fields)
+        elif timezone.is_aware(task.run_after):
+            queue.send_at(task.run_after, fields)
+        else:
+            queue.send_at(task.run_after.astimezone(), fields)
+        signals.task_enqueued.send(type(self), task_result=result)
 
     def get_result(self, result_id: str) -> TaskResult:
         if not self._is_tracked:

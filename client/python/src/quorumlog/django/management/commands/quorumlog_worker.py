@@ -10,9 +10,11 @@ from django.tasks import DEFAULT_TASK_BACKEND_ALIAS, task_backends
 
 from quorumlog import JobRouter, JobsError, Worker
 from quorumlog._command.options import add_worker_options, limit_exit_time, worker_arguments
+from quorumlog._values.errors import is_retriable
 from quorumlog.django._child import load_in_child
-from quorumlog.django._recurring import register
+from quorumlog.django._recurring import owner_of
 from quorumlog.django._registration import Registration
+from quorumlog.django._schedule import Schedule
 from quorumlog.django._tasks import task_modules, task_router
 from quorumlog.django.backend import Backend
 
@@ -44,20 +46,41 @@ class Command(BaseCommand):  # type: ignore[misc]
             self.stdout.write(f"Queues: {', '.join(names)}\nTasks: {', '.join(sorted(tasks))}")
             self.stdout.flush()
         try:
-            with Registration(worker, partial(self._register, backend, names, options["verbosity"])):
+            with Registration(worker, partial(self._register, backend, worker, names, options["verbosity"])):
                 worker.run(router)
         except JobsError as error:
             raise CommandError(error) from error
 
-    def _register(self, backend: Backend, names: list[str], verbosity: int) -> None:
-        """A project without the option may lack the right to list scheduled jobs."""
-        if "recurring" not in backend.options:
-            return
+    def _register(self, backend: Backend, worker: Worker, names: list[str], verbosity: int) -> list[Schedule]:
         recurring = backend._recurring_tasks()
-        register(backend.alias, recurring, [*backend.queue_names, *names], backend.queue)
+
+        def schedule_of(name: str) -> Schedule:
+            tasks = [task for task in recurring if task.queue == name]
+            return Schedule(backend.queue(name), tasks, owner_of(backend.alias), worker._name)
+
+        if "recurring" not in backend.options:
+            return list(filter(_try_round, map(schedule_of, dict.fromkeys(names))))
+        queues = dict.fromkeys([*backend.queue_names, *names, *(task.queue for task in recurring)])
+        schedules = list(map(schedule_of, queues))
+        for schedule in schedules:
+            schedule.register_all()
+        for schedule in schedules:
+            schedule.run_round()
         if verbosity > 0:
             self.stdout.write(f"Recurring: {', '.join(task.key for task in recurring) or 'none'}")
             self.stdout.flush()
+        return schedules
+
+
+def _try_round(schedule: Schedule) -> bool:
+    """A project without the option may lack the right to list scheduled jobs, and its queues may have no schedule."""
+    try:
+        schedule.run_round()
+    except JobsError as error:
+        if is_retriable(error):
+            raise
+        return False
+    return True
 
 
 def _backend(alias: str) -> Backend:
