@@ -74,6 +74,7 @@ class Jobs {
             warnings: this.#producer.warnings,
             middleware: this.#middleware,
             lateReceivers: this.#lateReceivers,
+            stopWorkers: () => Promise.all([...this.#workers].map(each => each.stop())),
         };
         const worker = new Worker(all, options, parts);
         this.#workers.add(worker);

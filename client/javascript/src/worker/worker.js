@@ -51,7 +51,7 @@ class Worker {
     /**
      * @param {{name: string, group?: string}[]} queues
      * @param {api.WorkerOptions} options
-     * @param {ClientParts} client
+     * @param {ClientParts & {stopWorkers: () => Promise<unknown>}} client
      * @param {DeadLetterGroups} [deadLetterGroups] if it is the worker that calls onDead, which no refusal ends
      */
     constructor(queues, options, client, deadLetterGroups) {
@@ -160,8 +160,13 @@ class Worker {
         }
         const cause = this.#failure;
         if (cause) {
-            throw new JobsError(`${this.#receiver.name} has failed: ${cause.message}`, {cause, kind: kindOf(cause)});
+            throw this.#errorOf(cause);
         }
+    }
+
+    /** @param {Error} cause */
+    #errorOf(cause) {
+        return new JobsError(`${this.#receiver.name} has failed: ${cause.message}`, {cause, kind: kindOf(cause)});
     }
 
     async close() {
@@ -204,8 +209,25 @@ class Worker {
         if (!this.#failure) {
             this.#failure = error;
             this.#receiver.log.failure('error', `${this.#receiver.name} has failed`, error);
+            const isUnobserved = !this.#isRun && !this.#ledger.isClosing;
             void this.stop();
+            if (isUnobserved) {
+                void this.#endProcess(error);
+            }
         }
+    }
+
+    /**
+     * No caller waits for a worker from `start`, so its error is uncaught, as that of a server without a listener is.
+     * The other workers finish first, or their jobs would count as crashed.
+     * @param {Error} cause
+     */
+    async #endProcess(cause) {
+        await Promise.all([this.ended, this.#client.stopWorkers()]);
+        process.exitCode = 1;
+        process.nextTick(() => {
+            throw this.#errorOf(cause);
+        });
     }
 
     /** @param {import('./held-job.js').HeldJob} job */
