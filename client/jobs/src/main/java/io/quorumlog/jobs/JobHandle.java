@@ -159,6 +159,7 @@ public final class JobHandle {
 
     private Effect change(final Action action, final JobState... states) {
         final List<JobState> selected = action.checked(states);
+        queue.jobs.directSendListener.run();
         final Answer answer =
                 queue.jobs.calls.track(() -> action == Action.CANCEL ? sendCancel(selected) : sendRetry(selected));
         if (answer.effect() == Effect.REFUSED) {

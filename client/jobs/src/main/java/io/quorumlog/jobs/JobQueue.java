@@ -190,11 +190,13 @@ public final class JobQueue {
 
     /** {@linkplain JobHandle#retry Retries} the jobs that are in this state now, oldest first. A dead job must be its key's latest. */
     public BulkResult retryAll(final JobState state) {
+        jobs.directSendListener.run();
         return jobs.calls.track(new BulkActions(this, JobStore.Action.RETRY, state)::run);
     }
 
     /** {@linkplain JobHandle#cancel Cancels} the jobs that are in this state now, oldest first. */
     public BulkResult cancelAll(final JobState state) {
+        jobs.directSendListener.run();
         return jobs.calls.track(new BulkActions(this, JobStore.Action.CANCEL, state)::run);
     }
 
@@ -221,6 +223,7 @@ public final class JobQueue {
      * @throws IllegalArgumentException if it has canceled nothing, and the key is an ID from {@link #send} or {@link #sendIn}
      */
     public Cancellation cancel(final String key) {
+        jobs.directSendListener.run();
         return jobs.calls.track(() -> isOnlyAnId(key) ? cancelById(key) : cancelByKey(key));
     }
 

@@ -121,8 +121,8 @@ public final class Jobs implements AutoCloseable {
     }
 
     /**
-     * Lets a framework notice sends that ignore its database transaction. The listener replaces an earlier one, and runs in the sender's
-     * thread before each call of a {@link JobQueue} that adds jobs. It does not run for an {@link Outbox} or for follow-ups.
+     * Lets a framework refuse calls that ignore its database transaction, by throwing. The listener replaces an earlier one, and runs in the
+     * caller's thread before each call that adds, cancels or retries jobs. It does not run for an {@link Outbox} or for follow-ups.
      */
     public void onDirectSend(final Runnable listener) {
         directSendListener = Objects.requireNonNull(listener, "listener");
