@@ -186,6 +186,14 @@ async function awaitSteps(name, signal) {
     return steps;
 }
 
+// Like the other drivers, this one outlives a failed worker, so that a test can ask for its state.
+process.on('uncaughtException', error => {
+    if (!/^the worker .* has failed/.test(error.message)) {
+        throw error;
+    }
+    process.exitCode = 0;
+});
+
 for await (const line of createInterface({input: process.stdin})) {
     try {
         say('reply ok', await call(line.split(' ')));
