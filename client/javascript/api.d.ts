@@ -93,10 +93,7 @@ export interface Middleware {
      * follow-up, an error of this method fails the attempt after the handler has ended.
      */
     send?(job: OutgoingJob, next: () => Promise<void>): unknown;
-    /**
-     * If this catches the handler's error and returns, the job is done. That excludes Retry, Postpone and Reject, a
-     * canceled run, an unknown type and an undecodable payload.
-     */
+    /** If `next` rejects, the attempt ends with that error, unless this throws another one. */
     run?(job: Job, next: () => Promise<void>): unknown;
 }
 
@@ -575,10 +572,12 @@ export interface Job {
     readonly key: string | undefined;
     readonly dueAt: Date | undefined;
     /**
-     * Aborts when the handler should stop, because it has lost the job or can't renew it, or its time limit or the
-     * grace period is over.
+     * Aborts when the handler should stop. A handler that notices this has not finished its job, even if it returns.
+     * Having taken the signal counts as noticing, except at the time limit.
      */
     readonly signal: AbortSignal;
+    /** Why the handler should stop, if it should. Seeing a reason counts as noticing. */
+    readonly cancelReason: CancelReason | undefined;
     /** The follow-up jobs so far, for a test. */
     readonly followUps: Job[];
     /** Returns a field as UTF-8, and throws if it is missing. */
@@ -637,10 +636,19 @@ export const Job: {
     dead<F extends object>(fields: FieldsOf<F>, death?: Partial<Death>): DeadJob;
 };
 
+/**
+ * The worker is `closing`, the `time-limit` is over, the job is `lost` because it was canceled or taken over, or it has
+ * `expired` because the worker could not renew it.
+ */
+export type CancelReason = 'closing' | 'time-limit' | 'lost' | 'expired';
+
 export interface JobResult {
     job: Job;
-    /** A run is lost if its report has certainly had no effect, as for a job that was canceled or taken over. */
-    outcome: 'done' | 'failed' | 'postponed' | 'rejected' | 'lost';
+    /**
+     * A run is lost if its report has certainly had no effect, as for a job that was canceled or taken over. It is
+     * unknown if the handler has done its work, but the cluster has not confirmed that, so the job may run again.
+     */
+    outcome: 'done' | 'failed' | 'postponed' | 'rejected' | 'lost' | 'unknown';
     duration: number;
     error?: unknown;
 }

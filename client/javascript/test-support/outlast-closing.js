@@ -4,7 +4,7 @@
 
 const {mock} = require('node:test');
 const {setTimeout: sleep} = require('node:timers/promises');
-const {scripted} = require('./scripted-link.js');
+const {ignoreCancellation, scripted} = require('./scripted-link.js');
 
 const isAnswered = process.argv[2] === 'answered';
 const {link, jobs, newWorker} = scripted(/** @type {any} */ ({mock, after() {}}));
@@ -14,7 +14,8 @@ link.always('XACK', () => (isAnswered ? sleep(50, 1, {ref: false}) : new Promise
 link.deliver('1-0');
 const worker = newWorker({onResult: result => console.log(result.outcome)});
 void worker.start(async job => {
-    job.signal.onabort = () => console.log('canceled');
+    await ignoreCancellation(job);
+    console.log('canceled');
     await new Promise(resolve => process.once('beforeExit', resolve));
 });
 void link.waitFor('XCLAIM').then(() => jobs.close());

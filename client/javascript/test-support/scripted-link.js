@@ -7,6 +7,7 @@
 const assert = require('node:assert/strict');
 const {setTimeout: sleep} = require('node:timers/promises');
 const {Jobs, JobsError} = require('../src/index.js');
+const {contextOf} = require('../src/values/job.js');
 const {Link, requireBefore} = require('../src/connection/link.js');
 const {Policies} = require('../src/worker/policies.js');
 
@@ -17,6 +18,12 @@ const RELEASED = 'XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0';
 
 /** @type {api.Handler} */
 const wait = job => sleep(3_600_000, null, {signal: job.signal, ref: false});
+
+/**
+ * Lasts until the run is canceled, without noticing that.
+ * @param {api.Job} job
+ */
+const ignoreCancellation = job => until(() => contextOf(job)?.cancellation.reason !== undefined);
 
 /** @param {string} queue @param {string} id */
 const delivery = (queue, id, value = 'ada') => [[queue, [[id, ['to', value]]]]];
@@ -221,6 +228,7 @@ function scripted(t, ...middleware) {
 
 exports.delivery = delivery;
 exports.FIELDS = FIELDS;
+exports.ignoreCancellation = ignoreCancellation;
 exports.LOST_REPLY = LOST_REPLY;
 exports.opened = opened;
 exports.record = record;

@@ -9,7 +9,15 @@ const {JobRouter, JobsError, Postpone, Reject} = require('../src/index.js');
 const {Ledger} = require('../src/worker/ledger.js');
 const {skipping} = require('../test-support/clock.js');
 const {fail, IMPORT, retrying} = require('../test-support/retries.js');
-const {delivery, FIELDS, LOST_REPLY, REPORTS, scripted, until} = require('../test-support/scripted-link.js');
+const {
+    delivery,
+    FIELDS,
+    ignoreCancellation,
+    LOST_REPLY,
+    REPORTS,
+    scripted,
+    until,
+} = require('../test-support/scripted-link.js');
 
 const OUTAGE = new JobsError('NOLEADER none');
 const TWO_JOBS = [['mail', ['1-0', '2-0'].map(id => [id, ['to', 'ada']])]];
@@ -54,7 +62,7 @@ for (const [outcome, handler] of ENDINGS) {
         ['1', [1], outcome],
         ['0', [0], 'lost'],
         ['0 after a refusal', [OUTAGE, 0], 'lost'],
-        ['0 after a lost reply', [LOST_REPLY, 0], outcome],
+        ['0 after a lost reply', [LOST_REPLY, 0], outcome === 'done' ? 'unknown' : outcome],
         ['a final refusal', [new JobsError('NOPERM no right')], 'lost'],
     ];
     for (const [name, [...replies], expected] of answers) {
@@ -102,7 +110,7 @@ for (const [replies, fate] of /** @type {[unknown[], string][]} */ ([
         const {link, logged, reportsOf} = scripted(t);
         link.always('XCLAIM', []);
         link.always('XACK', () => replies.shift());
-        await reportsOf(job => until(() => job.signal.aborted));
+        await reportsOf(ignoreCancellation);
         const lines = logged.filter(line => line.startsWith('the canceled handler'));
         assert.deepEqual(lines, [`the canceled handler of job 1-0 of 'mail' has ended, ${fate}`]);
     });
@@ -133,7 +141,7 @@ test('a report that a full cluster refuses holds up no other job', async t => {
     assert.deepEqual(outcomes, ['done', 'lost']);
 });
 
-test('if closing ends without an answer, onResult gets the outcome of the handler before that', async t => {
+test('if closing ends without an answer, onResult gets unknown before close returns', async t => {
     const {link, outcomes, newWorker} = scripted(t);
     link.always('XACK', LOST_REPLY);
     link.deliver('1-0');
@@ -141,15 +149,15 @@ test('if closing ends without an answer, onResult gets the outcome of the handle
     await link.waitForMore('XACK', 2);
     assert.deepEqual(outcomes, []);
     await worker.close();
-    assert.deepEqual(outcomes, ['done']);
+    assert.deepEqual(outcomes, ['unknown']);
 });
 
 /** @type {[string, unknown[], string][]} */
 const UNCONFIRMED_FOLLOW_UPS = [
     ['refused', [OUTAGE], 'lost'],
-    ['refused after a lost reply', [OUTAGE, LOST_REPLY], 'done'],
-    ['in flight', [], 'done'],
-    ['in flight after waiting for room', [new JobsError('TRYAGAIN suspended')], 'done'],
+    ['refused after a lost reply', [OUTAGE, LOST_REPLY], 'unknown'],
+    ['in flight', [], 'unknown'],
+    ['in flight after waiting for room', [new JobsError('TRYAGAIN suspended')], 'unknown'],
 ];
 for (const [name, lastToFirst, outcome] of UNCONFIRMED_FOLLOW_UPS) {
     test(`follow-ups that are ${name} when closing ends get a warning and one onResult`, async t => {
@@ -187,7 +195,7 @@ test('follow-ups that may be stored are not logged as confirmed', async t => {
     link.always('XCLAIM', []);
     link.always('MULTI', new JobsError('CONFLICT not the owner'));
     link.once('MULTI', LOST_REPLY);
-    await reportsOf(job => until(() => job.signal.aborted).then(() => job.followUp('mail', FIELDS)));
+    await reportsOf(job => ignoreCancellation(job).then(() => job.followUp('mail', FIELDS)));
     assert.match(logged.join('\n'), /has ended, but the cluster has not confirmed/);
 });
 

@@ -13,7 +13,7 @@ const {Link} = require('../src/connection/link.js');
 const {Receiver} = require('../src/worker/receiver.js');
 const {skipping} = require('../test-support/clock.js');
 const {REPORTS, retrying} = require('../test-support/retries.js');
-const {FIELDS, RELEASED, until} = require('../test-support/scripted-link.js');
+const {FIELDS, ignoreCancellation, RELEASED, until} = require('../test-support/scripted-link.js');
 
 const TIMEOUT_MS = 600_000;
 const REASON = 'REASON the time limit is over: the handler has not stopped IFOWNER c1 IDS 1 1-0';
@@ -187,15 +187,15 @@ test('the follow-ups of a canceled handler outlast an outage at the end of closi
     const started = t.mock.fn();
     const worker = await newWorker().start(async job => {
         started();
-        await until(() => job.signal.aborted);
+        await ignoreCancellation(job);
         job.followUp('mail', FIELDS);
     });
     await until(() => started.mock.callCount() > 0);
     await worker.close();
-    assert.deepEqual(outcomes, ['done']);
+    assert.deepEqual(outcomes, ['unknown']);
     link.always('MULTI', [1, '2-0']);
     await link.waitFor('XGROUP DELCONSUMER');
-    assert.deepEqual(outcomes, ['done']);
+    assert.deepEqual(outcomes, ['unknown']);
 });
 
 test('a repeated close of the client waits for the report of a late handler, but not for the handler', async t => {

@@ -5,6 +5,7 @@
 const assert = require('node:assert/strict');
 const {test} = require('node:test');
 const {Confirmation} = require('../src/worker/confirmation.js');
+const {Cancellation} = require('../src/values/cancellation.js');
 const {HeldJob} = require('../src/worker/held-job.js');
 const {Ledger} = require('../src/worker/ledger.js');
 const {sharedCases} = require('../test-support/shared-cases.js');
@@ -138,9 +139,9 @@ class Scenario {
 
     /** @param {HeldJob} job */
     start(job) {
-        const controller = new AbortController();
-        this.runs.push({id: job.id, signal: controller.signal});
-        return {context: {controller, timeLimit: 60_000}, failAsHung() {}, announceUnconfirmed() {}};
+        const cancellation = new Cancellation();
+        this.runs.push({id: job.id, signal: cancellation.takeSignal()});
+        return {context: {cancellation, timeLimit: 60_000}, failAsHung() {}, announceUnconfirmed() {}};
     }
 
     beginRead() {

@@ -107,7 +107,7 @@ const RUNS = [
     ['calls next twice', (job, next) => next().catch(next), /FAIL .*twice/],
     ['postpones the job', () => Promise.reject(new Postpone(5)), /SILENT/],
     ['postpones a failed job', (job, next) => next().catch(() => Promise.reject(new Postpone(5))), /SILENT/],
-    ["passes on the handler's error", (job, next) => next(), /^XACK/],
+    ["passes on the handler's error", (job, next) => next(), /FAIL .*boom/],
 ];
 for (const [name, run, report] of RUNS) {
     test(`inside middleware that catches errors, another one ${name}`, async t => {
@@ -130,14 +130,6 @@ for (const [name, handler, report] of UNFINISHED) {
         assert.match(String(await scripted(t, SWALLOWING).reportsOf(handler)), report);
     });
 }
-
-test('middleware can finish a job whose handler has recovered from a failed json()', async t => {
-    const reports = await scripted(t, SWALLOWING).reportsOf(job => {
-        assert.throws(() => job.json());
-        throw new Error('a later error');
-    });
-    assert.match(String(reports), /^XACK/);
-});
 
 test('an abandoned handler keeps its job and its slot until it ends', async t => {
     const {link, newWorker} = scripted(t, {run: (job, next) => Promise.race([next(), pause()])});

@@ -40,7 +40,7 @@ test('follow-ups share a transaction with the acknowledgment', async t => {
     const addition = 'XADD mail:scheduled NOMKSTREAM NOKEY * to ada job-at +1s500ms';
     const transaction = `MULTI XACK mail workers IFOWNER c1 1-0; ${addition}`;
     assert.deepEqual(await reportsOf(job => job.followUp('mail', FIELDS, {delay: 1500})), [transaction, transaction]);
-    assert.deepEqual(outcomes, ['done']);
+    assert.deepEqual(outcomes, ['unknown']);
 });
 
 test('a lost job is canceled and not reported', async t => {

@@ -307,7 +307,7 @@ class MemoryStore {
         }
         this.end(entry, UNFINISHED.includes(state) ? 'canceled' : 'unknown');
         if (state === 'running') {
-            entry.run?.controller.abort();
+            entry.run?.cancellation.request('lost');
         }
         return 'changed';
     }

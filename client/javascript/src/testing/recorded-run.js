@@ -3,6 +3,7 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
+const {StoppedEarly} = require('../values/early-return.js');
 const {HandlerContext, Job} = require('../values/job.js');
 const {callHandler} = require('../values/running-job.js');
 const {failureRecord} = require('../worker/outcome.js');
@@ -46,6 +47,11 @@ class RecordedRun {
         try {
             // After a direct call, a store that the handler enters would apply to the test and to the next job.
             await Promise.resolve(this.job).then(job => callHandler(handler, job));
+        } catch (error) {
+            // The handler has not thrown this error, and its job has already ended.
+            if (!(error instanceof StoppedEarly) || this.isRunning) {
+                throw error;
+            }
         } finally {
             context.hasEnded = true;
         }

@@ -137,8 +137,11 @@ class TestWorker {
             const isDone = await run.call(job => this.#dispatcher?.call(job, run.context, policy));
             return {outcome: isDone ? 'done' : 'lost'};
         } catch (error) {
-            const timeout = run.job.signal.aborted ? 'time-limit' : undefined;
-            return underPolicy(failure(error, run.isRunning ? timeout : 'lost'), run, this.#log);
+            return underPolicy(
+                failure(error, run.isRunning ? run.context.cancellation.reason : 'lost'),
+                run,
+                this.#log,
+            );
         }
     }
 
@@ -153,7 +156,7 @@ class TestWorker {
         } finally {
             if (this.#backend.plannedTimeouts > 0) {
                 this.#backend.plannedTimeouts--;
-                contextOf(job)?.controller.abort();
+                contextOf(job)?.cancellation.request('time-limit');
             }
         }
     }

@@ -2,6 +2,9 @@
 
 'use strict';
 
+/** Gives a router of any copy of the package the context of a job. */
+const CONTEXT = Symbol.for('quorumlog.context');
+
 /**
  * Makes `instanceof` accept the instances of the same class in another copy. A subclass keeps the usual check.
  * @param {Function} type
@@ -18,4 +21,5 @@ function shareAcrossCopies(type, name) {
     });
 }
 
+exports.CONTEXT = CONTEXT;
 exports.shareAcrossCopies = shareAcrossCopies;

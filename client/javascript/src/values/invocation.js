@@ -2,8 +2,6 @@
 
 'use strict';
 
-const {Postpone, Reject, Retry} = require('./errors.js');
-
 /**
  * Remembers whether anything has waited for it. Timing alone can't tell that if a handler ends at once.
  * @extends {Promise<void>}
@@ -36,8 +34,6 @@ class Invocation {
     result;
     /** The first reason why the call can't succeed, which outer layers can't swallow. @type {unknown} */
     #fault;
-    /** The latest Postpone, Reject or Retry, which layers may replace, but not swallow. @type {Error | undefined} */
-    #outcome;
     #layers;
     #subject;
     #action;
@@ -62,21 +58,6 @@ class Invocation {
         if (this.#fault || !this.result) {
             throw this.#fault;
         }
-        if (this.#outcome) {
-            throw this.#outcome;
-        }
-    }
-
-    /** @param {number} depth */
-    async #enterAndNoteOutcome(depth) {
-        try {
-            await this.#enter(depth);
-        } catch (error) {
-            if (error instanceof Postpone || error instanceof Reject || error instanceof Retry) {
-                this.#outcome = error;
-            }
-            throw error;
-        }
     }
 
     /** @param {number} depth */
@@ -94,7 +75,7 @@ class Invocation {
             if (inner || hasReturned) {
                 return watch(Promise.reject(this.#misuse('has called next twice, or after returning')));
             }
-            const entered = this.#enterAndNoteOutcome(depth + 1).finally(() => {
+            const entered = this.#enter(depth + 1).finally(() => {
                 hasInnerEnded = true;
             });
             inner = watch(entered);
@@ -105,8 +86,11 @@ class Invocation {
             if (!inner) {
                 throw this.#misuse('has returned without calling next');
             }
-            if (this.#mustAwait && !(inner.isAwaited && hasInnerEnded)) {
-                throw this.#misuse('has returned without waiting for the handler');
+            if (this.#mustAwait) {
+                if (!(inner.isAwaited && hasInnerEnded)) {
+                    throw this.#misuse('has returned without waiting for the handler');
+                }
+                await inner; // This throws an error that the layer has swallowed, so the outer layers see it too.
             }
         } catch (error) {
             if (!this.result) {

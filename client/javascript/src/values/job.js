@@ -3,13 +3,12 @@
 'use strict';
 
 /** @import * as api from '../../api.js' */
+const {Cancellation} = require('./cancellation.js');
+const {CONTEXT} = require('./copies.js');
 const {checkOptions, encode, KEY, required, TIME, timeText, TYPE} = require('./fields.js');
 const {toJson} = require('./json.js');
 const {FollowUps} = require('./follow-ups.js');
 const {noteJsonError} = require('./unreadable.js');
-
-/** Gives a router of any copy of the package the context of a job. */
-const CONTEXT = Symbol.for('quorumlog.context');
 
 /** @param {api.Job} job @returns {HandlerContext | undefined} */
 const contextOf = job => Reflect.get(job, CONTEXT);
@@ -42,7 +41,7 @@ function decodeProgress(text) {
 /** What a job shares with its worker. */
 class HandlerContext {
     hasEnded = false;
-    controller = new AbortController();
+    cancellation = new Cancellation();
     /** As JSON, like the progress. @type {string | undefined} */
     result;
     /** @type {string | undefined} */
@@ -122,7 +121,11 @@ class Job {
     }
 
     get signal() {
-        return this.#context.controller.signal;
+        return this.#context.cancellation.takeSignal();
+    }
+
+    get cancelReason() {
+        return this.#context.cancellation.notice();
     }
 
     /** @returns {Job[]} */

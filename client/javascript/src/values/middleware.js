@@ -4,9 +4,9 @@
 
 /** @import * as api from '../../api.js' */
 /** @import {NewJob} from './fields.js' */
+const {callToEnd} = require('./early-return.js');
 const {checkObject, encode} = require('./fields.js');
 const {Invocation} = require('./invocation.js');
-const {isUnreadable} = require('./unreadable.js');
 
 /** @param {api.Middleware} candidate */
 function isMiddleware(candidate) {
@@ -75,21 +75,16 @@ class MiddlewareChain {
         return /** @type {Promise<T>} */ (invocation.result);
     }
 
-    /** @param {api.Handler} handler @returns {api.Handler} */
+    /**
+     * An early return becomes an error inside the middleware, which can then roll back.
+     * @param {api.Handler} handler
+     * @returns {api.Handler}
+     */
     wrap(handler) {
         if (this.#runners.length === 0) {
-            return handler;
+            return job => callToEnd(handler, job);
         }
-        return async job => {
-            const invocation = new Invocation(this.#runners, job, async () => handler(job), {mustAwait: true});
-            await invocation.run();
-            // A job whose handler was canceled or never reached is not done just because the error was caught.
-            await invocation.result?.catch(error => {
-                if (job.signal.aborted || isUnreadable(job, error)) {
-                    throw error;
-                }
-            });
-        };
+        return job => new Invocation(this.#runners, job, () => callToEnd(handler, job), {mustAwait: true}).run();
     }
 }
 

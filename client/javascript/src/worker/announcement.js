@@ -18,6 +18,18 @@ const FATES = {
     lost: "is no longer this worker's",
 };
 
+/**
+ * A job is done only if the cluster says so. A failure is the handler's even without an answer.
+ * @param {api.JobResult['outcome']} own
+ * @param {import('./confirmation.js').Answer | undefined} answer
+ */
+function confirmed(own, answer) {
+    if (answer === 'lost') {
+        return 'lost';
+    }
+    return own === 'done' && answer !== 'confirmed' ? 'unknown' : own;
+}
+
 class Announcement {
     #ledger;
     #log;
@@ -67,10 +79,11 @@ class Announcement {
     /** @param {import('./confirmation.js').Answer | undefined} answer */
     make(answer) {
         this.#logFailure();
-        const outcome = answer === 'lost' ? 'lost' : this.#result.outcome;
+        const outcome = confirmed(this.#result.outcome, answer);
         void this.#guarded(() => {
             if (this.#logsFate) {
-                const fate = answer === 'unknown' ? UNCONFIRMED : `and the job ${FATES[outcome]}`;
+                const fate =
+                    answer === 'unknown' || outcome === 'unknown' ? UNCONFIRMED : `and the job ${FATES[outcome]}`;
                 this.#log.warn(`the canceled handler of ${this.#result.job} has ended, ${fate}`);
             }
             return this.#listener?.({...this.#result, outcome});

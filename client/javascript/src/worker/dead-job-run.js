@@ -40,7 +40,7 @@ class DeadJobRun extends JobRun {
         if (this.#call > MAX_CALLS) {
             throw new Reject(`${MAX_CALLS} calls have failed or crashed`);
         }
-        if (this.#call === 0 || this.job.signal.aborted) {
+        if (this.#call === 0 || this.context.cancellation.reason) {
             throw new Postpone(PAUSE_MS);
         }
         await super.callHandler(dispatcher);

@@ -8,10 +8,10 @@
 /**
  * @typedef {'waiting' | 'ready' | 'running' | 'canceled' | 'hung' | 'finishing' | 'deferred' | 'reporting' | 'removed'} State
  */
-/** @typedef {'lost' | 'expired' | 'time-limit' | 'closing'} Cancellation */
+/** @import {CancelReason} from '../../api.js' */
 /**
  * @typedef {object} Run
- * @property {{controller: AbortController, timeLimit: number}} context
+ * @property {{cancellation: import('../values/cancellation.js').Cancellation, timeLimit: number}} context
  * @property {() => void} failAsHung
  * @property {() => void} announceUnconfirmed
  */
@@ -28,7 +28,7 @@
  * @typedef {{job: HeldJob, consumer: string, deliveries: number, state: State, sentAt: Moment}} Renewal
  */
 
-/** @type {Record<Cancellation, string>} */
+/** @type {Record<CancelReason, string>} */
 const EXPLANATIONS = {
     lost: 'this worker has lost the job',
     expired: 'the job could not be renewed within its timeout',
@@ -66,7 +66,7 @@ class HeldJob {
     startedAt = 0;
     /** The renewer sets this, if the queue has a limit or the handler hangs. */
     attempt = 0;
-    /** @type {Cancellation | undefined} */
+    /** @type {CancelReason | undefined} */
     cancellation;
     /** When the handler began to hang, or the job was delivered again after that. */
     hungAt = 0;

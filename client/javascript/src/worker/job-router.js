@@ -4,6 +4,7 @@
 
 /** @import * as api from '../../api.js' */
 const {shareAcrossCopies} = require('../values/copies.js');
+const {refuseReturnedGenerator} = require('../values/early-return.js');
 const {checkOptionsObject} = require('../values/fields.js');
 const {contextOf, shownType} = require('../values/job.js');
 const {markUnhandled} = require('../values/unreadable.js');
@@ -85,7 +86,7 @@ class JobRouter {
         if (route) {
             const {handler, options} = route;
             context?.onRoute?.(options);
-            await handler(job);
+            refuseReturnedGenerator(await handler(job));
         } else if (!context?.death) {
             markUnhandled(job);
             const subject = job.type === undefined ? 'jobs without a type' : `the job type '${shownType(job.type)}'`;

@@ -198,7 +198,7 @@ class JobRun {
     /**
      * Even reading a thrown value can throw.
      * @param {unknown} error
-     * @param {import('./held-job.js').Cancellation} [cancellation]
+     * @param {api.CancelReason} [cancellation]
      * @returns {Ending}
      */
     #failure(error, cancellation) {

@@ -3,7 +3,8 @@
 'use strict';
 
 /** @import {Confirmation} from './confirmation.js' */
-/** @import {Cancellation, HeldJob, Moment, PendingReport, Renewal, Run, State} from './held-job.js' */
+/** @import {CancelReason} from '../../api.js' */
+/** @import {HeldJob, Moment, PendingReport, Renewal, Run, State} from './held-job.js' */
 /** @import {Report} from './report.js' */
 const {randomBytes} = require('node:crypto');
 const {hostname} = require('node:os');
@@ -335,7 +336,7 @@ class Ledger {
     /**
      * The first cause stays, unless the job is lost, because its failure must then not be reported.
      * @param {HeldJob} job
-     * @param {Cancellation} cause
+     * @param {CancelReason} cause
      */
     #cancel(job, cause) {
         if (job.state === 'running') {
@@ -344,7 +345,7 @@ class Ledger {
             return;
         }
         job.cancellation = cause;
-        job.run?.context.controller.abort();
+        job.run?.context.cancellation.request(cause);
         this.#log.warn(`the handler of ${job} is canceled, because ${EXPLANATIONS[cause]}`);
     }
 

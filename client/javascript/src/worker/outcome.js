@@ -27,7 +27,7 @@ class TimeoutError extends Error {
 /** @param {Postpone | Retry} error */
 const delayOf = error => Math.min(error.delay, LONGEST_DELAY_MS);
 
-/** @param {unknown} error @param {import('./held-job.js').Cancellation} [cancellation] @returns {Ending} */
+/** @param {unknown} error @param {import('../../api.js').CancelReason} [cancellation] @returns {Ending} */
 function failure(error, cancellation) {
     if (cancellation === 'lost') {
         return {error, outcome: 'lost'};

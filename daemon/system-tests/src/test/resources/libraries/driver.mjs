@@ -132,7 +132,6 @@ function onDead(job, steps) {
 async function handle(job) {
     const name = field(job, 'n', '-');
     say('start', name);
-    job.signal.addEventListener('abort', () => say('canceled', name));
     try {
         await perform(job, name, field(job, 'do', job.fields.data ? 'json' : 'return'));
     } finally {
@@ -144,7 +143,10 @@ async function perform(job, name, steps) {
     for (const [step, argument] of steps.split(',').map(each => each.split(':'))) {
         await {
             return: () => {},
-            wait: async () => perform(job, name, await awaitSteps(name, job.signal)),
+            wait: async () => {
+                job.signal.onabort = () => say('canceled', name);
+                await perform(job, name, await awaitSteps(name, job.signal));
+            },
             deaf: async () => perform(job, name, await awaitSteps(name)),
             sleep: () => sleep(+argument, null, {signal: job.signal}),
             spin: () => {

@@ -288,13 +288,11 @@ def perform(job, name, steps):
 
 
 def await_steps(job, name, ignores_cancellation):
-    file, has_heard = Path(name), False
+    file = Path(name)
     while not file.exists():
-        if job.canceled.is_set() and not has_heard:
-            has_heard = True
+        if not ignores_cancellation and job.canceled.is_set():
             say("canceled", name)
-            if not ignores_cancellation:
-                job.sleep()
+            job.sleep()
         time.sleep(0.01)
     steps = file.read_text()
     file.unlink()

@@ -64,7 +64,7 @@ final class Announcement {
 
     /** A run without a report calls this directly. */
     void make(final Answer answer) {
-        final Outcome outcome = answer == Answer.LOST ? Outcome.LOST : result.outcome();
+        final Outcome outcome = confirmed(answer);
         guarded(() -> {
             if (logsFate) {
                 final String fate = answer == Answer.UNKNOWN
@@ -78,6 +78,15 @@ final class Announcement {
         });
     }
 
+    /** A job is done only if the cluster says so. A failure is the handler's even without an answer. */
+    private Outcome confirmed(final Answer answer) {
+        return switch (answer) {
+            case CONFIRMED -> result.outcome();
+            case LOST -> Outcome.LOST;
+            case UNKNOWN -> result.outcome() == Outcome.DONE ? Outcome.UNKNOWN : result.outcome();
+        };
+    }
+
     private static String fateOf(final Outcome outcome) {
         return switch (outcome) {
             case DONE -> "counts as done";
@@ -85,6 +94,7 @@ final class Announcement {
             case POSTPONED -> "is given back without using an attempt";
             case REJECTED -> "becomes a dead letter";
             case LOST -> "is no longer this worker's";
+            case UNKNOWN -> "may run again";
         };
     }
 

@@ -45,7 +45,7 @@ final class DeadJobRun extends JobRun {
         if (call > DeadLetterGroups.MAX_CALLS) {
             throw JobFailure.reject(DeadLetterGroups.MAX_CALLS + " calls have failed or crashed");
         }
-        if (call == 0 || job.isCanceled()) {
+        if (call == 0 || job.stopRequest.reason() != null) {
             throw JobFailure.postpone(PAUSE);
         }
         super.dispatch(dispatcher);

@@ -13,8 +13,8 @@ record Ending(Outcome outcome, @Nullable Report report) {
         return failed(job, error, new Report(Report.Kind.FAIL, null, error.getMessage()));
     }
 
-    static Ending of(final Job job, final Throwable error, final HeldJob.@Nullable Cancellation cancellation) {
-        if (cancellation == HeldJob.Cancellation.LOST) {
+    static Ending of(final Job job, final Throwable error, final @Nullable CancelReason cancellation) {
+        if (cancellation == CancelReason.LOST) {
             return new Ending(Outcome.LOST, null);
         }
         final JobFailure chosen = JobFailure.find(error).orElse(null);
@@ -26,7 +26,7 @@ record Ending(Outcome outcome, @Nullable Report report) {
                 default -> failed(job, error, new Report(Report.Kind.FAIL, delayMs, Reasons.of(chosen)));
             };
         }
-        if (cancellation == HeldJob.Cancellation.CLOSING || cancellation == HeldJob.Cancellation.EXPIRED) {
+        if (cancellation == CancelReason.CLOSING || cancellation == CancelReason.EXPIRED) {
             return new Ending(Outcome.POSTPONED, Report.RELEASE);
         }
         final String prefix = cancellation == null ? "" : TIME_LIMIT_PREFIX;

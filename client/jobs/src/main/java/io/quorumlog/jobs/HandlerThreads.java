@@ -17,13 +17,13 @@ final class HandlerThreads {
 
     /** Returns a daemon thread for handlers or listeners, which has yet to be started. */
     static Thread create(final Runnable task) {
-        return Threads.create(
-                "job",
-                /* isDaemon= */ true,
-                () -> {
-                    markCurrent();
-                    task.run();
-                });
+        final Runnable marked = () -> {
+            markCurrent();
+            task.run();
+        };
+        final Thread thread = new WatchedThread(marked, "quorumlog-job");
+        thread.setDaemon(true);
+        return thread;
     }
 
     static void markCurrent() {

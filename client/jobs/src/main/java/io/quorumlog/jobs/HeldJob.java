@@ -36,19 +36,6 @@ final class HeldJob {
         LOST
     }
 
-    enum Cancellation {
-        LOST("this worker has lost the job"),
-        EXPIRED("the job could not be renewed within its timeout"),
-        TIME_LIMIT("its time limit is over"),
-        CLOSING("the worker is closing, and its grace period is over");
-
-        final String explanation;
-
-        Cancellation(final String explanation) {
-            this.explanation = explanation;
-        }
-    }
-
     record Id(String queue, String id) {}
 
     /** A report, with the consumer name under which it has begun. It has a confirmation if a run waits for its answer. */
@@ -103,7 +90,7 @@ final class HeldJob {
     volatile long attempt;
 
     @Nullable
-    Cancellation cancellation;
+    CancelReason cancellation;
 
     /** When the handler began to hang, or the job was delivered again after that. */
     long hungNs;

@@ -23,7 +23,7 @@ public final class Job {
     private static final int MAX_SHOWN_CHARS = 200;
 
     final FollowUps followUps = new FollowUps();
-    volatile boolean isCanceled;
+    final StopRequest stopRequest = new StopRequest();
     volatile boolean hasEnded;
 
     /** Whether its type has no handler, or its payload could not be decoded. */
@@ -150,7 +150,7 @@ public final class Job {
         return field.equals(Fields.TIME) || field.equals(Fields.KEY) ? Optional.empty() : reserved(field);
     }
 
-    /** Decodes the field {@code data} without a {@link JobType}. If that fails, {@link Middleware} can't finish the job by catching the error. */
+    /** Decodes the field {@code data} without a {@link JobType}. If that fails, the queue's retry policy applies, so that a newer worker can get the job. */
     public <T> T decode(final Function<byte[], T> decoder) {
         try {
             return decoder.apply(bytes(Fields.DATA));
@@ -198,12 +198,14 @@ public final class Job {
         return number >= queueAttempts || (policy != null && policy.isExhausted(number));
     }
 
-    /**
-     * Returns whether the handler should stop, because it has lost the job or can't renew it, or its time limit or the grace period is
-     * over. Stop by throwing: a handler that clears its interrupt flag and returns has finished its job.
-     */
+    /** Returns whether the handler should stop. Once it has seen true, it has not finished its job, even if it returns. */
     public boolean isCanceled() {
-        return isCanceled;
+        return stopRequest.notice() != null;
+    }
+
+    /** Returns why the handler should stop, if it should. Seeing a reason has the same effect as with {@link #isCanceled}. */
+    public Optional<CancelReason> cancelReason() {
+        return Optional.ofNullable(stopRequest.notice());
     }
 
     /**

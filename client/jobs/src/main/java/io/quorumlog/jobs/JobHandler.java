@@ -5,8 +5,7 @@ package io.quorumlog.jobs;
 public interface JobHandler {
     /**
      * Returning finishes the job, and throwing anything fails it; see {@link JobFailure}. The thread is interrupted if the run is
-     * {@linkplain Job#isCanceled canceled}. Returning with the interrupt flag set then counts as stopping, except after a
-     * time limit.
+     * {@linkplain Job#isCanceled canceled}. A handler that notices this has not finished its job, even if it returns.
      */
     void handle(Job job) throws Exception;
 }

@@ -26,7 +26,7 @@ sealed class JobRun permits DeadJobRun {
 
     private Outcome outcome = Outcome.FAILED;
     private @Nullable Throwable error;
-    private HeldJob.@Nullable Cancellation cancellation;
+    private @Nullable CancelReason cancellation;
     private @Nullable Completion completion;
     private boolean isOverdue;
     private Duration duration = Duration.ZERO;
@@ -116,20 +116,14 @@ sealed class JobRun permits DeadJobRun {
     private void callHandler(final Dispatcher dispatcher) {
         receiver.ledger.enterHandler(held);
         final long startNs = System.nanoTime();
-        boolean hasReturnedInterrupted = false;
         try {
             dispatch(dispatcher);
-            hasReturnedInterrupted = Thread.currentThread().isInterrupted();
         } catch (Throwable thrown) {
             error = thrown;
         }
         cancellation = receiver.ledger.leaveHandler(held);
         isOverdue = held.isOverdue;
         duration = Link.since(startNs);
-        // Restoring the flag and returning is a common way to stop, and acknowledging would then lose the job.
-        if (hasReturnedInterrupted && cancellation != null && cancellation != HeldJob.Cancellation.TIME_LIMIT) {
-            error = new InterruptedException("the handler has returned with its interrupt flag set");
-        }
     }
 
     /** Passes the report to the ledger. The announcer then waits for the cluster's answer, and calls the listener. */
@@ -207,10 +201,10 @@ sealed class JobRun permits DeadJobRun {
         }
     }
 
-    private void fail(final Throwable cause, final HeldJob.@Nullable Cancellation cancellation) {
+    private void fail(final Throwable cause, final @Nullable CancelReason cancellation) {
         error = cause;
         // The worker has already reported the failure of an overdue run.
-        final Ending ending = Ending.of(job, cause, isOverdue ? HeldJob.Cancellation.LOST : cancellation);
+        final Ending ending = Ending.of(job, cause, isOverdue ? CancelReason.LOST : cancellation);
         final Report usual = ending.report();
         outcome = ending.outcome();
         report = usual == null ? null : reportOfFailure(usual, cause);

@@ -1,7 +1,6 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.jobs.Confirmation.Answer;
-import io.quorumlog.jobs.HeldJob.Cancellation;
 import io.quorumlog.jobs.HeldJob.Ownership;
 import io.quorumlog.jobs.HeldJob.PendingReport;
 import io.quorumlog.jobs.HeldJob.Renewal;
@@ -272,12 +271,12 @@ final class Ledger {
     synchronized void enterHandler(final HeldJob job) {
         job.thread = Thread.currentThread();
         if (job.cancellation != null) {
-            job.thread.interrupt();
+            Objects.requireNonNull(job.run).stopRequest.make(job.cancellation, job.thread);
         }
     }
 
     /** Returns why the run was canceled. Afterwards the thread is no longer interrupted. */
-    synchronized @Nullable Cancellation leaveHandler(final HeldJob job) {
+    synchronized @Nullable CancelReason leaveHandler(final HeldJob job) {
         job.state = State.FINISHING;
         Objects.requireNonNull(job.run).hasEnded = true;
         Thread.interrupted();
@@ -312,7 +311,7 @@ final class Ledger {
         slots.free(job);
         if (report != null) {
             // An expired job has timed out, so a read that overtook its report would use an attempt.
-            hasUnconfirmedReports |= job.cancellation == Cancellation.EXPIRED;
+            hasUnconfirmedReports |= job.cancellation == CancelReason.EXPIRED;
             beginReport(job, report, confirmation);
         } else if (job.hasReports()) {
             job.state = State.REPORTING;
@@ -341,17 +340,14 @@ final class Ledger {
     }
 
     /** The first cause stays, unless the job is lost, because its failure must then not be reported. */
-    private void cancel(final HeldJob job, final Cancellation cause) {
+    private void cancel(final HeldJob job, final CancelReason cause) {
         if (job.state == State.RUNNING) {
             job.state = State.CANCELED;
-        } else if (!job.isInHandler() || job.isOverdue || cause != Cancellation.LOST) {
+        } else if (!job.isInHandler() || job.isOverdue || cause != CancelReason.LOST) {
             return;
         }
         job.cancellation = cause;
-        Objects.requireNonNull(job.run).isCanceled = true;
-        if (job.thread != null) {
-            job.thread.interrupt();
-        }
+        Objects.requireNonNull(job.run).stopRequest.make(cause, job.thread);
         Log.warn("the handler of " + job + " is canceled, because " + cause.explanation);
     }
 
@@ -362,7 +358,7 @@ final class Ledger {
                 continue;
             }
             final Duration excess = since(job.startedNs).minus(timeLimit);
-            cancel(job, Cancellation.TIME_LIMIT);
+            cancel(job, CancelReason.TIME_LIMIT);
             releasePermit(job);
             if (job.state == State.CANCELED && excess.compareTo(STOP_TIME) > 0) {
                 job.state = State.HUNG;
@@ -392,7 +388,7 @@ final class Ledger {
     synchronized void expire(final Function<HeldJob, Duration> expiry) {
         for (final HeldJob job : held.values()) {
             if (since(job.renewedNs).compareTo(expiry.apply(job)) >= 0) {
-                cancel(job, Cancellation.EXPIRED);
+                cancel(job, CancelReason.EXPIRED);
             }
         }
     }
@@ -538,7 +534,7 @@ final class Ledger {
         if (job.isUnstarted()) {
             complete(job);
         } else {
-            cancel(job, Cancellation.LOST);
+            cancel(job, CancelReason.LOST);
             notifyAll();
         }
     }
@@ -587,7 +583,7 @@ final class Ledger {
     }
 
     synchronized void cancelAll() {
-        held.values().forEach(job -> cancel(job, Cancellation.CLOSING));
+        held.values().forEach(job -> cancel(job, CancelReason.CLOSING));
     }
 
     /** No run waits any longer for the answer to a report that has begun. Handlers that still run keep their jobs. */

@@ -23,10 +23,7 @@ public interface Middleware {
         next.run();
     }
 
-    /**
-     * Is called for each attempt. If it catches the handler's error and returns, the job is done. That excludes a {@link JobFailure}, a
-     * canceled run, an unknown type, and a payload that its {@link JobType} or {@link Job#decode} can't decode.
-     */
+    /** Is called for each attempt. If {@code next} throws, the attempt ends with that error, unless this method throws another one. */
     default void run(final Job job, final Next next) throws Exception {
         next.run();
     }

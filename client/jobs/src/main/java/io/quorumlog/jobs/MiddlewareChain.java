@@ -53,71 +53,39 @@ final class MiddlewareChain {
         return Objects.requireNonNull(result.get(), "middleware has caught an error, and the job may not be sent");
     }
 
+    /** An early return becomes an error inside the middleware, which can then roll back. */
     JobHandler around(final JobHandler handler) {
-        return layers.isEmpty() ? handler : job -> new Run(job, handler).enter(0);
+        return job -> run(0, job, handler);
     }
 
-    /** One attempt's way through the layers. */
-    private final class Run {
-        private final Job job;
-        private final JobHandler handler;
-        private boolean hasCalledHandler;
-        private boolean hasReturnedInterrupted;
-
-        /** The latest error that a call of {@code next} has thrown. */
-        private @Nullable Throwable error;
-
-        /** The latest outcome that was chosen, which middleware may replace, but not swallow. */
-        private @Nullable JobFailure chosen;
-
-        Run(final Job job, final JobHandler handler) {
-            this.job = job;
-            this.handler = handler;
+    private void run(final int depth, final Job job, final JobHandler handler) throws Exception {
+        if (depth == layers.size()) {
+            job.stopRequest.call(handler, job);
+            return;
         }
-
-        void enter(final int depth) throws Exception {
-            try {
-                if (depth == layers.size()) {
-                    callHandler();
-                } else {
-                    callLayer(depth);
+        final Middleware layer = layers.get(depth);
+        final AtomicReference<@Nullable Throwable> error = new AtomicReference<>();
+        try (NextGuard guard = new NextGuard(layer)) {
+            layer.run(job, () -> {
+                guard.enter();
+                try {
+                    run(depth + 1, job, handler);
+                } catch (Throwable thrown) {
+                    // The layer may replace a decoder's error with one that does not name it as its cause.
+                    if (Reasons.isCausedBy(thrown, job.decodeError)) {
+                        job.isUnhandled = true;
+                    }
+                    error.set(thrown);
+                    throw thrown;
                 }
-            } catch (Throwable thrown) {
-                error = thrown;
-                if (Reasons.isCausedBy(thrown, job.decodeError)) {
-                    job.isUnhandled = true;
-                }
-                chosen = JobFailure.find(thrown).orElse(chosen);
-                throw thrown;
-            }
+            });
+            guard.verify();
         }
-
-        private void callHandler() throws Exception {
-            hasCalledHandler = true;
-            handler.handle(job);
-            hasReturnedInterrupted = Thread.currentThread().isInterrupted();
-        }
-
-        private void callLayer(final int depth) throws Exception {
-            final Middleware layer = layers.get(depth);
-            try (NextGuard guard = new NextGuard(layer)) {
-                layer.run(job, () -> {
-                    guard.enter();
-                    enter(depth + 1);
-                });
-                guard.verify();
-            }
-            if (chosen != null) {
-                throw chosen;
-            }
-            // A job whose handler has not run, or was told to stop, is not done just because the error was caught.
-            if (error != null && (!hasCalledHandler || job.isUnhandled || job.isCanceled())) {
-                throw error instanceof Exception exception ? exception : new ExecutionException(error);
-            }
-            // The flag tells the worker that the handler has stopped early, and middleware may have cleared it.
-            if (hasReturnedInterrupted) {
-                Thread.currentThread().interrupt();
-            }
+        switch (error.get()) {
+            case null -> {}
+            case Exception swallowed -> throw swallowed;
+            case Error swallowed -> throw swallowed;
+            case Throwable swallowed -> throw new ExecutionException(swallowed);
         }
     }
 }

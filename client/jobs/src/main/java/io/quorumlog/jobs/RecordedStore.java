@@ -277,7 +277,7 @@ final class RecordedStore implements JobStore {
             if (recorder.isOrdered(queue)) {
                 return Answer.declined("ordered");
             }
-            run.isCanceled = true;
+            run.stopRequest.make(CancelReason.LOST, /* thread= */ null);
         }
         if (state.isUnfinished()) {
             end(job, JobState.CANCELED);

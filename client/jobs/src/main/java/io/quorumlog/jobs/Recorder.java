@@ -340,7 +340,7 @@ final class Recorder implements Backend {
     synchronized void endRun(final Run run, final @Nullable String error) {
         final Job job = run.job();
         job.hasEnded = true;
-        if (error == null && (!job.isCanceled() || isRunning(run.recorded()))) {
+        if (error == null && (job.stopRequest.reason() == null || isRunning(run.recorded()))) {
             job.followUps.jobs().forEach(this::record);
         }
         store(job.queue()).endRun(run.recorded(), error);

@@ -132,6 +132,9 @@ public final class TestJobs {
             recorder.onFailure(run, reason, new Report.Details(Stacks.of(thrown), Integer.MAX_VALUE));
             recorder.cancelIfSuperseded(run);
             recorder.endRun(run, reason);
+            if (thrown instanceof StopRequest.StoppedEarly) {
+                return; // The handler has not thrown it.
+            }
             throw thrown;
         }
         recorder.endRun(run, null);

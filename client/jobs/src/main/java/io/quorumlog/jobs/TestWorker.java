@@ -79,8 +79,7 @@ final class TestWorker {
     private Optional<Throwable> call(final Job job) {
         final boolean timesOut = recorder.takePlannedTimeout();
         if (timesOut) {
-            job.isCanceled = true;
-            Thread.currentThread().interrupt();
+            job.stopRequest.make(CancelReason.TIME_LIMIT, Thread.currentThread());
         }
         try {
             dispatcher.call(job, policy);
@@ -95,11 +94,11 @@ final class TestWorker {
         }
     }
 
-    private HeldJob.@Nullable Cancellation cancellation(final Recorder.Run run) {
+    private @Nullable CancelReason cancellation(final Recorder.Run run) {
         if (!recorder.isRunning(run.recorded())) {
-            return HeldJob.Cancellation.LOST;
+            return CancelReason.LOST;
         }
-        return run.job().isCanceled() ? HeldJob.Cancellation.TIME_LIMIT : null;
+        return run.job().stopRequest.reason();
     }
 
     /** Does what the cluster would do with a report, and returns the delay unless the job dies. */

@@ -23,7 +23,7 @@
  *       {@code ConsumerNames}, {@code Policies}, {@code Outages}, {@code Reasons}, {@code Completion},
  *       {@code ProgressReporter}, {@code GracePeriod}, {@code HandlerThreads}, {@code WorkerOptions},
  *       {@code ClientParts}, {@code Slots}, {@code Confirmation}, {@code Announcement}, {@code LateHandlers},
- *       {@code Moment}, {@code Stacks}, {@code Presence}, {@code QueueOrder}.
+ *       {@code Moment}, {@code Stacks}, {@code Presence}, {@code QueueOrder}, {@code StopRequest}, {@code WatchedThread}.
  *   <li>Retries and dead jobs: {@code Dispatcher}, {@code HandlerRules}, {@code RetryRules}, {@code Ending},
  *       {@code DeadJobWorker}, {@code DeadLetterGroups}, {@code DeadJobRun}, {@code DeadLetter}, {@code CallBreaks},
  *       {@code TestWorker}.

@@ -22,10 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A worker starts only the deliveries that it owns, and announces only what the cluster has confirmed. */
 final class ConfirmedOutcomesTest extends RetryingTest {
     private static final Reply OUTAGE = new Reply.Failure("NOLEADER none");
-    private static final JobHandler RETURN_WHEN_CANCELED = job -> {
-        until(job::isCanceled);
-        Thread.interrupted();
-    };
+    private static final JobHandler RETURN_WHEN_CANCELED = ScriptedTest::ignoreCancellation;
 
     private final List<String> started = new CopyOnWriteArrayList<>();
 
@@ -81,7 +78,7 @@ final class ConfirmedOutcomesTest extends RetryingTest {
         link.always("XACK", 0);
         link.once("XACK", LOST_REPLY);
         reportsOf(RETURN_WHEN_CANCELED);
-        assertEquals(List.of(Outcome.DONE), outcomes);
+        assertEquals(List.of(Outcome.UNKNOWN), outcomes);
         assertEquals(List.of(0L, 1L), List.of(logged("counts as done"), logged("has not confirmed its result")));
     }
 

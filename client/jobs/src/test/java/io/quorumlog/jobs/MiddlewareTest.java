@@ -138,12 +138,6 @@ class MiddlewareTest extends ScriptedTest {
         assertEquals(List.of("ran"), seen);
     }
 
-    @Test
-    void catchingTheErrorOfAHandlerFinishesItsJob() {
-        use(new OnRun(MiddlewareTest::swallow));
-        assertEquals(List.of("XACK mail workers 1-0"), reportsOf(throwing(new IOException())));
-    }
-
     static List<JobFailure> chosenOutcomes() {
         final Duration delay = Duration.ofSeconds(5);
         return List.of(JobFailure.postpone(delay), JobFailure.retryIn(delay, "later"), JobFailure.reject("never"));
@@ -199,17 +193,6 @@ class MiddlewareTest extends ScriptedTest {
         assertEquals(List.of(RELEASED), link.requests(REPORTS));
     }
 
-    @Test
-    void aLaterErrorCanBeSwallowedIfTheHandlerHasRecoveredFromAFailedDecode() throws Exception {
-        final TestJobs test = new TestJobs(List.of(new OnRun(next -> assertThrows(IOException.class, next::run))));
-        test.jobs().queue("mail").send(Map.of("data", ""));
-        final JobHandler handler = job -> {
-            assertThrows(NumberFormatException.class, () -> job.decode(BigInteger::new));
-            throw new IOException("a later error");
-        };
-        assertEquals(1, test.drain("mail", handler));
-    }
-
     static List<JobHandler> failingDecoders() {
         final JobType<Object> unloadable = JobType.of("number", JobCodec.of(Object::toString, text -> {
             throw new NoClassDefFoundError();
@@ -225,6 +208,6 @@ class MiddlewareTest extends ScriptedTest {
     void noErrorOfADecoderCanBeSwallowed(final JobHandler handler) {
         final TestJobs test = new TestJobs(List.of(new OnRun(next -> assertThrows(Throwable.class, next::run))));
         test.jobs().queue("mail").send(Map.of("data", ""));
-        assertThrows(Exception.class, () -> test.drain("mail", handler));
+        assertThrows(Throwable.class, () -> test.drain("mail", handler));
     }
 }

@@ -52,7 +52,7 @@ class ReceiverTest extends ScriptedTest {
         assertEquals(
                 List.of(transaction, transaction),
                 reportsOf(job -> job.followUpIn("mail", Duration.ofMillis(1500), FIELDS)));
-        assertEquals(List.of(Outcome.DONE), outcomes);
+        assertEquals(List.of(Outcome.UNKNOWN), outcomes);
     }
 
     @Test

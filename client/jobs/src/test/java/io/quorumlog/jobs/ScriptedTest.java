@@ -43,6 +43,11 @@ abstract class ScriptedTest {
         return link.requests(REPORTS);
     }
 
+    /** Lasts until the run is canceled, without noticing that. */
+    static void ignoreCancellation(final Job job) {
+        ScriptedLink.until(() -> job.stopRequest.reason() != null);
+    }
+
     static JobHandler throwing(final Exception error) {
         return job -> {
             throw error;

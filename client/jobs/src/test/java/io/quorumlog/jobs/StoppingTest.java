@@ -48,13 +48,6 @@ class StoppingTest extends ScriptedTest {
     }
 
     @Test
-    void afterATimeLimitReturningMeansDone() {
-        link.deliver("1-0");
-        worker().timeLimit(Duration.ofMillis(1)).start(job -> returnWithTheFlagSet());
-        assertEquals("XACK mail workers 1-0", link.await(REPORTS));
-    }
-
-    @Test
     void aHandlersOwnInterruptIsNoCancellation() {
         assertEquals(
                 List.of("XACK mail workers 1-0"),

@@ -36,9 +36,7 @@ final class StuckHandlersTest extends RetryingTest {
 
     private void stick(final Job job) throws Exception {
         starts.incrementAndGet();
-        final JobHandler next = rest.join();
-        Thread.interrupted();
-        next.handle(job);
+        rest.join().handle(job);
     }
 
     private Worker startStuck(final Worker.Builder builder) {
@@ -152,7 +150,8 @@ final class StuckHandlersTest extends RetryingTest {
         assertThrows(JobsException.class, jobs::ping);
         link.awaitMore("XCLAIM", 3);
         assertEquals(List.of(), link.requests("XGROUP"));
-        rest.complete(returns ? Job::attempt : FAIL);
+        // The handler's own thread is interrupted, which would end its request.
+        rest.complete(returns ? job -> CompletableFuture.runAsync(job::attempt).join() : FAIL);
         link.await("XGROUP DELCONSUMER");
         until(() -> !outcomes.isEmpty() && !mayWorkerSend());
         assertEquals(List.of(report), link.requests(REPORTS));

@@ -2,7 +2,6 @@ package io.quorumlog.jobs;
 
 import static io.quorumlog.jobs.ScriptedLink.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
@@ -42,7 +41,7 @@ final class UnconfirmedFollowUpsTest extends RetryingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aTransactionInFlightCountsAsDone(final boolean isDeferred) {
+    void aTransactionInFlightHasAnUnknownOutcome(final boolean isDeferred) {
         link.always("MULTI", (Supplier<Object>) reply::join);
         if (isDeferred) {
             link.once("MULTI", FULL);
@@ -50,7 +49,7 @@ final class UnconfirmedFollowUpsTest extends RetryingTest {
         link.deliver("1-0");
         final Worker worker = worker().start(FOLLOW_UP);
         until(() -> link.requests("MULTI").size() == (isDeferred ? 2 : 1));
-        assertAnnouncedOnceByClosing(worker, Outcome.DONE);
+        assertAnnouncedOnceByClosing(worker, Outcome.UNKNOWN);
     }
 
     @Test
@@ -73,7 +72,7 @@ final class UnconfirmedFollowUpsTest extends RetryingTest {
         link.deliver("1-0");
         final Worker worker = worker().timeLimit(Duration.ofMillis(10)).start(job -> {
             // After closing, the worker still reports a run that was canceled.
-            assertThrows(InterruptedException.class, () -> WAIT.handle(job));
+            ignoreCancellation(job);
             started.join().pool.ledger.select(HeldJob::isActive).get(0).awaitProgress = () -> {
                 isWaiting.complete(null);
                 reply.join();

@@ -158,12 +158,9 @@ class WorkerIT {
                         .start(job -> {
                             events.release();
                             closed.join();
-                            Thread.interrupted();
-                            Thread.sleep(job.text("ends").equals("true") ? TIMEOUT.toMillis() + 1000 : Long.MAX_VALUE);
-                            job.setProgress("late");
-                            System.in.readAllBytes();
-                            job.setResult("attempt " + job.attempt());
-                            job.followUp("late-next", Map.of());
+                            // Unlike a sleep in this thread, a join does not notice the interrupt.
+                            CompletableFuture.runAsync(() -> finish(job), Thread::startVirtualThread)
+                                    .join();
                             events.release();
                         });
                 events.acquire(2);
@@ -171,6 +168,18 @@ class WorkerIT {
             System.out.println("closed");
             closed.complete(true);
             events.acquire();
+        }
+
+        private static void finish(final Job job) {
+            try {
+                Thread.sleep(job.text("ends").equals("true") ? TIMEOUT.toMillis() + 1000 : Long.MAX_VALUE);
+                job.setProgress("late");
+                System.in.readAllBytes();
+            } catch (InterruptedException | IOException e) {
+                throw new AssertionError(e);
+            }
+            job.setResult("attempt " + job.attempt());
+            job.followUp("late-next", Map.of());
         }
     }
 

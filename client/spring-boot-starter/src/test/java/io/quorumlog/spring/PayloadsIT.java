@@ -184,7 +184,8 @@ class PayloadsIT {
     }
 
     @Test
-    void middlewareCanFinishAJobWhoseListenerFails() throws Exception {
-        assertEquals(List.of("codec"), run("manual", "mail", MAIL));
+    void middlewareCannotFinishAJobWhoseListenerFails() {
+        assertThrows(IllegalStateException.class, () -> run("manual", "mail", MAIL));
+        assertEquals(List.of("codec"), context.getBean(Listeners.class).seen);
     }
 }

@@ -41,6 +41,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -345,7 +346,8 @@ final class JavaDriver {
             final String[] words = step.split(":", 2);
             switch (words[0]) {
                 case "return" -> {}
-                case "wait", "deaf" -> perform(job, name, awaitSteps(name, step.equals("deaf")));
+                case "wait" -> perform(job, name, awaitSteps(name));
+                case "deaf" -> performUninterrupted(job, name);
                 case "sleep" -> Thread.sleep(Long.parseLong(words[1]));
                 case "spin" -> {
                     while (Files.notExists(Path.of(name))) {
@@ -387,17 +389,27 @@ final class JavaDriver {
         }
     }
 
+    /** A join does not notice the handler's interrupt. */
+    private void performUninterrupted(final Job job, final String name) {
+        final Runnable steps = () -> {
+            try {
+                perform(job, name, awaitSteps(name));
+            } catch (Exception e) {
+                throw new CompletionException(e);
+            }
+        };
+        CompletableFuture.runAsync(steps, Thread::startVirtualThread).join();
+    }
+
     /** The test writes further steps to a file with the job's name. */
-    private static String awaitSteps(final String name, final boolean ignoresCancellation) throws Exception {
+    private static String awaitSteps(final String name) throws Exception {
         final Path file = Path.of(name);
         while (Files.notExists(file)) {
             try {
                 Thread.sleep(10);
             } catch (InterruptedException e) {
                 say("canceled " + name);
-                if (!ignoresCancellation) {
-                    throw e;
-                }
+                throw e;
             }
         }
         final String steps = Files.readString(file);

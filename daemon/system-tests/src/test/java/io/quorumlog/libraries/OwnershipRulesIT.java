@@ -82,7 +82,7 @@ final class OwnershipRulesIT extends WiredScenarios {
         work(option, "concurrency=2");
         running("fails", "wait");
         steal(running("succeeds", "deaf"));
-        app.await("canceled succeeds");
+        awaitEquals(1L, () -> app.logged("is canceled, because"));
         app.tell("succeeds", "return");
         wire.once("XNACK", node -> {
             steal(wire.requests("XNACK").get(0).replaceAll("(?s).* ", ""));
@@ -91,7 +91,7 @@ final class OwnershipRulesIT extends WiredScenarios {
         app.tell("fails", "reject");
         app.call("close");
         assertEquals(Collections.nCopies(left, "thief/2"), pending());
-        assertEquals(List.of("succeeds"), app.lines("canceled"));
+        assertEquals(List.of(), app.lines("canceled"));
         assertEquals(1, app.lines("result fails LOST").size());
         assertEquals(
                 1,
@@ -121,7 +121,7 @@ final class OwnershipRulesIT extends WiredScenarios {
         work("", "concurrency=2");
         final String id = running("a", "deaf");
         steal(id);
-        app.await("canceled a");
+        awaitEquals(1L, () -> app.logged("is canceled, because"));
         redeliver(id);
         wire.awaitMore("XCLAIM", 1);
         app.tell("a", ending);

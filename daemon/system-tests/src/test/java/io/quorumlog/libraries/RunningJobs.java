@@ -62,8 +62,9 @@ final class RunningJobs implements UpgradeLoad {
         return () -> {
             ProcessCluster.untilTrue("a round of " + queue, () -> rounds.get() > round || sending.isDone());
             sending.getNow(null);
-            app.await("result plain" + round + " DONE");
-            app.await("result delayed" + round + " DONE");
+            // A change of the leader can lose the reply to a report. The finish checks that each job was done.
+            Scenarios.assertFinds("^(DONE|UNKNOWN) ", app.await("result plain" + round));
+            Scenarios.assertFinds("^(DONE|UNKNOWN) ", app.await("result delayed" + round));
             app.await("result failing" + round, 2);
         };
     }

@@ -162,10 +162,10 @@ final class TrackedRulesIT extends WiredScenarios {
         app.call("watch", queue, "a");
         app.fails("(?i)cancel.*running", "cancelJob", queue, "a");
         assertEquals("NOT_FOUND", app.call("cancel", queue, "a"));
-        assertEquals(List.of(), app.lines("canceled"));
+        assertEquals(0, app.logged("is canceled, because"));
 
         assertEquals("CANCELED", app.call("cancelJob", queue, "a running"));
-        app.await("canceled a");
+        awaitEquals(1L, () -> app.logged("is canceled, because"));
         assertEquals("not-done canceled", app.await("waited a"));
         app.tell("a", "result:late,follow:" + other);
         app.call("close");

@@ -133,11 +133,11 @@ final class WorkerRulesIT extends WiredScenarios {
     }
 
     @Test
-    void aTimeLimitFailsOnlyAHandlerThatThrows() {
+    void aTimeLimitFailsOnlyAHandlerThatStops() {
         work("attempts=1", "limit=200");
         add("stops", "wait");
         add("returns", "deaf");
-        app.await("canceled returns");
+        awaitEquals(2L, () -> app.logged("is canceled, because"));
         app.tell("returns", "return");
         awaitPending();
         assertEquals(List.of("stops"), values(dead, "n"));
