@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -165,12 +166,12 @@ class LifecycleIT extends Applications {
         }
 
         @JobListener(queues = "${q}")
-        void run(final Job job) throws InterruptedException {
+        void run(final Job job) {
             System.out.println("started");
-            closing.join();
-            Thread.interrupted();
-            Thread.sleep(3000);
-            job.setResult("attempt " + job.attempt());
+            // Unlike a sleep, a join does not notice the interrupt.
+            final Executor later = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
+            job.setResult("attempt "
+                    + closing.thenApplyAsync(_ -> job.attempt(), later).join());
             returned.countDown();
         }
 
