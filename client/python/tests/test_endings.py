@@ -123,6 +123,13 @@ class EndingsTest(ScriptedTest):
                 attempts = [(each.outcome, each.job.cancel_reason) for each in jobs.run_worker(mail)]
                 self.assertEqual([("failed", "time-limit"), ("done", None)], attempts)
 
+    def test_middleware_cannot_swallow_a_failure_of_on_dead(self) -> None:
+        with FakeJobs(middleware=[Layer("swallow")]) as jobs:
+            mail = jobs.queue("mail")
+            mail.send(FIELDS)
+            jobs.worker(mail, on_dead=HANDLERS["generator"]).start(raising(Reject("never")))
+            self.assertRaisesRegex(TypeError, "generator", jobs.run_worker, mail)
+
     def test_drain_raises_nothing_for_a_canceled_job_whose_handler_returns(self) -> None:
         with FakeJobs() as jobs:
             mail = jobs.declare("mail", tracked=True)

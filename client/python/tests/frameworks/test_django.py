@@ -67,6 +67,11 @@ def look_up(context: TaskContext) -> list[object]:
     return [own.status, own.started_at == context.task_result.started_at]
 
 
+def count() -> object:
+    return (number for number in range(3))
+
+
+counting = task(count)
 echoing = task(echo)
 lookup = task(look_up, takes_context=True)
 division = task(divide)
@@ -115,6 +120,11 @@ class BackendTest(unittest.TestCase):
         division.enqueue(1, 0)
         self.assertRaises(ZeroDivisionError, self.jobs.drain, "default", self.router)
         self.assertIs(ZeroDivisionError, self.results[0].errors[0].exception_class)
+
+    def test_task_that_returns_a_generator_has_failed(self) -> None:
+        counting.enqueue()
+        self.assertRaisesRegex(TypeError, "generator", self.jobs.drain, "default", self.router)
+        self.assertEqual(["FAILED"], [result.status for result in self.results])
 
     def test_job_can_neither_import_nor_call_what_is_no_task(self) -> None:
         for path in ("this.s", "os.getpid"):
