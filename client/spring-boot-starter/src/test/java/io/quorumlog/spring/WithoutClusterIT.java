@@ -12,6 +12,8 @@ import io.quorumlog.jobs.JobType;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.TestJobs;
 import java.io.IOException;
+import java.sql.SQLException;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -218,8 +220,30 @@ class WithoutClusterIT {
         void transfer() throws InterruptedException {}
     }
 
+    /** An interrupted channel throws a {@link java.nio.channels.ClosedByInterruptException}. */
+    @EnableTransactionManagement
+    static class CommitsAfterIo {
+        @JobListener(queues = "a")
+        @Transactional
+        void transfer() throws IOException {}
+    }
+
+    @EnableTransactionManagement
+    static class CommitsAfterAQuery {
+        @JobListener(queues = "a")
+        @Transactional(rollbackFor = InterruptedException.class)
+        void transfer() throws InterruptedException, SQLException {}
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {Commits.class, CommitsDespiteARule.class, CommitsForADeadJob.class})
+    @ValueSource(
+            classes = {
+                Commits.class,
+                CommitsDespiteARule.class,
+                CommitsForADeadJob.class,
+                CommitsAfterIo.class,
+                CommitsAfterAQuery.class
+            })
     void aListenerThatWouldCommitOnAnInterruptFailsTheStart(final Class<?> bean) {
         final Exception error = assertThrows(IllegalStateException.class, () -> start(bean));
         assertTrue(error.toString().matches(".*transfer\\(\\).*rollbackFor = Exception.class.*"), error::toString);
@@ -233,7 +257,11 @@ class WithoutClusterIT {
         void safeByRule() throws Exception {}
 
         @JobListener(queues = "d")
-        void safeBySignature() throws IOException {}
+        void safeBySignature() throws IllegalStateException, AssertionError {}
+
+        @JobListener(queues = "f")
+        @Transactional(rollbackFor = Exception.class, noRollbackFor = ParseException.class)
+        void commitsOnPurpose() throws IOException, ParseException {}
 
         @JobListener(queues = "e")
         @Transactional(readOnly = true)
