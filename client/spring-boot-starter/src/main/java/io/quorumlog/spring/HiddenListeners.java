@@ -12,8 +12,9 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.util.Assert;
 
-/** Warns of lazy beans whose declared type may hide a listener. Creating them to find out could fail an application that never uses them. */
+/** Watches lazy beans whose declared type may hide a listener. Creating them to find out could fail an application that never uses them. */
 final class HiddenListeners implements BeanPostProcessor {
     private static final Log LOG = LogFactory.getLog(HiddenListeners.class);
     private static final String REMEDY =
@@ -25,7 +26,7 @@ final class HiddenListeners implements BeanPostProcessor {
         this.uncreated = uncreated;
     }
 
-    /** Names the likely beans now, because they may never be created, and names each listener that appears later. */
+    /** Names the likely beans now, because they may never be created, and refuses each that later turns out to have a listener. */
     static void watch(final ConfigurableListableBeanFactory beans, final Set<String> uncreated) {
         final List<String> unknown =
                 uncreated.stream().filter(name -> hidesItsClass(beans, name)).toList();
@@ -63,10 +64,10 @@ final class HiddenListeners implements BeanPostProcessor {
     @Override
     public Object postProcessBeforeInitialization(final Object bean, final String name) {
         if (uncreated.contains(name)) {
-            for (final Method method : JobListeners.listenersOf(AopUtils.getTargetClass(bean))) {
-                LOG.warn("the listener " + method + " will not start, because its bean '" + name + "' is lazy; "
-                        + REMEDY);
-            }
+            final Set<Method> listeners = JobListeners.listenersOf(AopUtils.getTargetClass(bean));
+            Assert.state(
+                    listeners.isEmpty(),
+                    () -> "the listeners " + listeners + " can't start, because their bean is lazy; " + REMEDY);
         }
         return bean;
     }

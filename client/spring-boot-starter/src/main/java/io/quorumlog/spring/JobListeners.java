@@ -69,8 +69,8 @@ public final class JobListeners {
         return groups;
     }
 
-    /** Warns of the listeners that {@link #scan} could not see. */
-    void warnOfHiddenListeners() {
+    /** Watches the beans whose listeners {@link #scan} could not see. */
+    void watchHiddenListeners() {
         HiddenListeners.watch(context.getBeanFactory(), uncreated);
     }
 

@@ -79,7 +79,7 @@ final class JobWorkers
     public void afterSingletonsInstantiated() {
         final List<ListenerGroup> groups = listeners.scan();
         if (properties.workersEnabled()) {
-            listeners.warnOfHiddenListeners();
+            listeners.watchHiddenListeners();
         }
         properties.recurring().forEach((key, job) -> job.check(key));
         final Set<String> queues = new LinkedHashSet<>(properties.queues().keySet());
@@ -141,8 +141,7 @@ final class JobWorkers
     }
 
     private void prepareWorker(final ListenerGroup group) {
-        final JobQueue[] queues =
-                group.namedQueues().stream().map(this::declareLazily).toArray(JobQueue[]::new);
+        final JobQueue[] queues = group.queues.stream().map(this::declareLazily).toArray(JobQueue[]::new);
         final Worker.Builder worker =
                 jobs.worker(queues).gracePeriod(properties.gracePeriod()).onResult(this::onResult);
         group.configure(worker);

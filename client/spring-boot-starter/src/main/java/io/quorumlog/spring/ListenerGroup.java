@@ -72,11 +72,6 @@ final class ListenerGroup {
         return members.stream().mapToInt(member -> member.options().attempts()).reduce(0, Math::max);
     }
 
-    /** Returns the queues with any repeats, of which the worker may have to warn. */
-    List<String> namedQueues() {
-        return order.queues();
-    }
-
     void configure(final Worker.Builder worker) {
         if (handlesDeadJobs) {
             worker.onDead(deadJobRouter);

@@ -19,15 +19,18 @@ record ListenerOrder(List<String> queues, boolean rotates, List<Integer> weights
     private static final int MAX_WEIGHT = 1000;
 
     ListenerOrder {
+        final boolean hasRepeats = Set.copyOf(queues).size() < queues.size();
         if (!weights.isEmpty()) {
             Assert.isTrue(!rotates, "weights and rotate both choose the order of the queues; use only one of them");
-            Assert.isTrue(
-                    Set.copyOf(queues).size() == queues.size(),
-                    "with weights, name each queue only once, and not as in " + queues);
+            Assert.isTrue(!hasRepeats, "with weights, name each queue only once, and not as in " + queues);
             Assert.isTrue(
                     weights.size() == queues.size(),
                     "weights needs one number for each of the queues " + queues + ", but has " + weights.size());
         }
+        Assert.isTrue(
+                !rotates || !hasRepeats,
+                "with rotate, name each queue only once, and not as in " + queues
+                        + "; to give a queue a larger share, use weights instead");
     }
 
     static ListenerOrder strict(final List<String> queues) {

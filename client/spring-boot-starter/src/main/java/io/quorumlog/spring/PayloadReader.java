@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
 
 /** Reads a listener's parameter with the codec of the job's type, or else with the application's Jackson. Thread-safe. */
 final class PayloadReader {
@@ -22,17 +22,15 @@ final class PayloadReader {
                 .filter(definition -> definition.mayFit(this.parameter))
                 .collect(Collectors.groupingBy(
                         definition -> String.valueOf(definition.type().name())))
-                .forEach(this::addIfUnique);
+                .forEach(this::add);
     }
 
-    private void addIfUnique(final String name, final List<TypeDefinition> candidates) {
-        if (candidates.stream().map(TypeDefinition::type).distinct().count() == 1) {
-            typesByName.put(name, candidates.get(0));
-        } else {
-            LogFactory.getLog(PayloadReader.class)
-                    .warn("several beans define the job type '" + name + "', so a listener reads its " + parameter
-                            + " with the application's Jackson; choose a bean with type = \"#{@name}\"");
-        }
+    private void add(final String name, final List<TypeDefinition> candidates) {
+        Assert.isTrue(
+                candidates.stream().map(TypeDefinition::type).distinct().count() == 1,
+                "several beans define the job type '" + name + "', and each could decode its " + parameter
+                        + "; keep only one of them, or choose one with type = \"#{@name}\"");
+        typesByName.put(name, candidates.getFirst());
     }
 
     Object read(final Job job) {

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -94,14 +93,13 @@ public record QuorumLogProperties(
             @DurationUnit(SECONDS) @Nullable Duration every,
             @DefaultValue Map<String, String> fields,
             @Nullable Overlap overlap) {
-        /** Throws for a missing property, and warns of JSON that YAML has read as a map or a list. */
+        /** Throws for a missing property, and for JSON that YAML has read as a map or a list. */
         void check(final String key) {
             times(key);
             final boolean isSplit = fields.keySet().stream().anyMatch(name -> name.matches("data[.\\[].*"));
             if (isSplit || "".equals(fields.get(JobJson.FIELD))) {
-                LogFactory.getLog(QuorumLogProperties.class)
-                        .warn("quorumlog.recurring." + key + " has the fields " + fields.keySet()
-                                + ", but no JSON payload; in YAML, put the JSON in quotes: data: '{...}'");
+                throw new IllegalArgumentException("quorumlog.recurring." + key + " has the fields " + fields.keySet()
+                        + ", but no JSON payload; in YAML, put the JSON in quotes: data: '{...}'");
             }
         }
 

@@ -1,9 +1,11 @@
 package io.quorumlog.spring;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
@@ -30,12 +32,12 @@ class LazyListenersIT extends Applications {
     }
 
     @Test
-    void theLogNamesAListenerThatWillNotStart(final CapturedOutput output) {
+    void aBeanWhoseListenerAppearsTooLateIsRefused(final CapturedOutput output) {
         final var context = start(Unused.class, LAZY);
         assertHas(output.getAll(), "the lazy beans [mailer] are unknown", "@Lazy(false)");
         assertFalse(context.getBeanFactory().containsSingleton("mailer"));
-        context.getBean(Service.class);
-        assertHas(output.getAll(), "Mailer.deliver() will not start");
+        final Exception error = assertThrows(BeanCreationException.class, () -> context.getBean(Service.class));
+        assertHas(error.toString(), "Mailer.deliver()", "@Lazy(false)");
     }
 
     interface Auditor {

@@ -68,16 +68,6 @@ class PayloadsIT {
         }
 
         @Bean
-        JobType<Mail> firstTwin() {
-            return new JobJson(SNAKE_CASE).type("twin", Mail.class);
-        }
-
-        @Bean
-        JobType<Mail> secondTwin() {
-            return new JobJson(SNAKE_CASE).type("twin", Mail.class);
-        }
-
-        @Bean
         JobType<List<Box<Mail>>> boxes() {
             return type("boxes", new TypeReference<List<Box<Mail>>>() {});
         }
@@ -101,7 +91,7 @@ class PayloadsIT {
             seen.add(mail.firstName());
         }
 
-        @JobListener(queues = "chosen", type = "#{@secondTwin}")
+        @JobListener(queues = "chosen", type = "#{@mail}")
         void chosen(final Mail mail) {
             seen.add(mail.firstName());
         }
@@ -154,14 +144,13 @@ class PayloadsIT {
     @ParameterizedTest
     @CsvSource(textBlock = """
             named,  mail,       MAIL,               codec
-            chosen, twin,       MAIL,               codec
+            chosen, mail,       MAIL,               codec
             any,    mail,       MAIL,               codec
             any,    undeclared, MAIL,               codec
             list,   boxes,      [{"content":MAIL}], codec
             any,    unknown,    MAIL,               jackson
             any,    number,     MAIL,               jackson
             any,    message,    MAIL,               jackson
-            any,    twin,       MAIL,               jackson
             any,    raw,        MAIL,               jackson
             list,   raw,        [{"content":MAIL}], jackson
             list,   any-boxes,  [{"content":MAIL}], jackson

@@ -21,19 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -44,7 +38,6 @@ import org.springframework.transaction.annotation.Transactional;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Starts applications with the test client. */
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class WithoutClusterIT {
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
@@ -86,13 +79,6 @@ class WithoutClusterIT {
         TestPropertyValues.of(properties).applyTo(context);
         context.register(bean, Recording.class);
         context.refresh();
-    }
-
-    /** The applications of other test classes turn logging off for the whole JVM. */
-    @BeforeEach
-    void showWarnings() {
-        final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
-        logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
     }
 
     @AfterEach
@@ -184,16 +170,19 @@ class WithoutClusterIT {
         assertTrue(error.toString().contains("weights and rotate"), error::toString);
     }
 
-    @ParameterizedTest
-    @CsvSource({"'urgent,urgent,urgent,bulk', 1", "'urgent,bulk', 0"})
-    void rotateWarnsOnceIfAnyListenerRepeatsAQueue(final String queues, final int count, final CapturedOutput output) {
-        start(Rotating.class, "weights=", "queues=" + queues);
-        assertEquals(
-                count,
-                output.getAll()
-                        .lines()
-                        .filter(line -> line.contains("use weights"))
-                        .count());
+    @Test
+    void rotateFailsTheStartIfAnyListenerRepeatsAQueueAlsoWithoutWorkers() {
+        final Exception error = assertThrows(
+                IllegalStateException.class,
+                () -> start(
+                        Rotating.class, "weights=", "queues=urgent,urgent,bulk", "quorumlog.workers-enabled=false"));
+        assertTrue(error.toString().matches(".*with rotate, name each queue only once.* weights.*"), error::toString);
+    }
+
+    @Test
+    void listenersWithoutRepeatsMayRotate() {
+        start(Rotating.class, "weights=");
+        assertTrue(context.isActive());
     }
 
     @EnableTransactionManagement
@@ -274,18 +263,55 @@ class WithoutClusterIT {
         assertTrue(context.isActive());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"{\"to\": \"staff\"}", "[1, 2]", "'{\"to\": \"staff\"}'"})
-    void onlyUnquotedJsonInYamlGetsAWarning(final String data, final CapturedOutput output) throws IOException {
+    private void startWithRecurringData(final String data) throws IOException {
         final String yaml = "quorumlog.recurring.digest: {queue: bulk, every: 1h, fields: {data: " + data + "}}";
         new YamlPropertySourceLoader()
                 .load("yaml", new ByteArrayResource(yaml.getBytes(UTF_8)))
                 .forEach(context.getEnvironment().getPropertySources()::addFirst);
         start(Mailer.class);
-        assertEquals(!data.startsWith("'"), output.getAll().contains("put the JSON in quotes"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"to\": \"staff\"}", "[1, 2]", "[]"})
+    void unquotedJsonInYamlFailsTheStart(final String data) {
+        final Exception error = assertThrows(IllegalArgumentException.class, () -> startWithRecurringData(data));
+        assertTrue(error.toString().matches(".*recurring.digest .*put the JSON in quotes.*"), error::toString);
+    }
+
+    @Test
+    void quotedJsonInYamlIsRegistered() throws IOException {
+        startWithRecurringData("'{\"to\": \"staff\"}'");
         assertEquals(
                 Optional.of("digest"),
                 context.getBean(TestJobs.class).recorded("bulk").get(0).key());
+    }
+
+    static class Twins {
+        @Bean
+        JobType<Mail> first(final JobJson json) {
+            return json.type("twin", Mail.class);
+        }
+
+        @Bean
+        JobType<Mail> second(final JobJson json) {
+            return json.type("twin", Mail.class);
+        }
+
+        @JobListener(queues = "a", type = "${type}")
+        void read(final Mail mail) {}
+    }
+
+    @Test
+    void aListenerThatTwoCodecsFitFailsTheStart() {
+        final Exception error = assertThrows(IllegalStateException.class, () -> start(Twins.class, "type=twin"));
+        assertTrue(
+                error.toString().matches(".*Twins.read.*several beans define the job type 'twin'.*"), error::toString);
+    }
+
+    @Test
+    void aListenerMayChooseOneOfTwoCodecs() {
+        start(Twins.class, "type=#{@second}");
+        assertTrue(context.isActive());
     }
 
     @Test
