@@ -131,18 +131,14 @@ test('dead letters take turns', async t => {
     await assertReads([...turns, ...turns], 'XREADGROUP GROUP on-dead');
 });
 
-test('rotate gives a repeated queue one turn, and warns once', async t => {
-    const {logged, start, script, assertReads} = reading(t);
-    script(delivery('mail', '1-0'), delivery('bulk', '1-0'));
-    await start('mail mail bulk mail bulk', {rotate: true});
-    await assertReads(['mail bulk', 'bulk mail', 'mail bulk']);
-    assert.equal(logged.length, 1);
-    assert.match(logged[0], /'mail' gets only one turn.* use weights/);
+test('rotate refuses a repeated queue', async t => {
+    const {start} = reading(t);
+    await assert.rejects(async () => start('bulk mail mail', {rotate: true}), /'mail' only once.* use weights/);
 });
 
-test('neither rotate nor a repeated queue alone warns', async t => {
-    const {logged, start} = reading(t);
-    await start('mail bulk', {rotate: true});
+test('without rotate, a repeated queue is read once', async t => {
+    const {start, script, assertReads} = reading(t);
+    script(delivery('mail', '1-0'));
     await start('mail mail bulk', {});
-    assert.deepEqual(logged, []);
+    await assertReads(['mail bulk', 'mail bulk']);
 });

@@ -221,8 +221,10 @@ test('an invalid policy is refused where it is written', () => {
     }
 });
 
-test('a backoff below the timeout gets a warning', t => {
-    const {jobs, logged} = retrying(t);
-    jobs.declare('mail', {backoff: 5000, lazy: true});
-    assert.match(logged.join(), /backoff of 5000 ms.* 30000 ms.*retry policy/);
+test('a lazy queue with a backoff below the timeout is refused at once', t => {
+    const {jobs} = retrying(t);
+    assert.throws(
+        () => jobs.declare('mail', {backoff: 5000, lazy: true}),
+        /backoff of 5000 ms.* 30000 ms.*retry policy/,
+    );
 });

@@ -137,12 +137,13 @@ test('a test can make a last attempt, and a dead job, which a router without its
     await new JobRouter().handle(dead);
 });
 
-test('declare warns of a short backoff and of a dead-letter stream', async () => {
-    const {jobs, logged} = await setUp({timeout: 5000, backoff: 5000});
-    assert.equal(logged.length, 0);
-    jobs.declare('mail', {backoff: 5000, lazy: true});
-    await jobs.declare('files:dead');
-    assert.match(logged.join(), /'mail'.*retry policy.*'files:dead'.*onDead/);
+test('declare refuses a backoff below the timeout', async () => {
+    const {jobs} = await setUp({timeout: 5000, backoff: 5000});
+    await assert.rejects(jobs.declare('mail', {backoff: 5000}), /'mail'.*retry policy/);
+});
+
+test('declare refuses a dead-letter stream', async () => {
+    await assert.rejects(new TestJobs().declare('files:dead'), /'files:dead'.*onDead/);
 });
 
 test('a handler that returns after its job was canceled is lost, as in a cluster', async () => {

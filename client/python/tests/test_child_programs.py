@@ -93,12 +93,6 @@ class ChildProgramsTest(ProgramTest):
         self.assertRegex(self.output_of("app.py", "nothing"), "JobsError: .* start the worker under `if __name__")
         self.assertEqual((2, []), (len(notes("imports")), notes("outcomes")))
 
-    def test_a_child_does_not_repeat_the_warning_of_a_repeated_queue(self) -> None:
-        repeats = 'jobs.worker(jobs.queue("mail"), jobs.queue("mail"), rotate=True)'
-        self.write("app.py", guard=f'{repeats}\nif __name__ == "__main__":')
-        self.assertEqual(1, self.output_of("app.py", "nothing").count("use weights"))
-        self.assertEqual(["done"], notes("outcomes"))
-
     def test_a_handler_under_the_guard_gets_an_error(self) -> None:
         self.write("app.py", definition="handle = lambda job: None")
         path("app.py").write_text(path("app.py").read_text().replace("def handle(", "def unused("))

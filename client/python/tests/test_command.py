@@ -137,11 +137,17 @@ class CommandTest(ScriptedTest):
         self.assertEqual(expected, self.worker_arguments(f"worker shop:router b a {options}"))
         self.assertEqual([3, 1], self.worker_arguments("worker shop:router b a --weights 3,1")["weights"])
 
-    def test_repeated_queue_is_read_once_and_gets_a_warning_with_rotate(self) -> None:
+    def test_repeated_queue_is_read_once(self) -> None:
+        self.link.deliver("1-0")
+        self.assertEqual(0, self.command("worker shop:send mail mail")[0])
+        self.assertRegex(self.link.wait_for("XREADGROUP"), "STREAMS mail >$")
+
+    def test_rotate_refuses_a_repeated_queue(self) -> None:
         self.link.deliver("1-0")
         status, errors = self.command("worker shop:send mail mail --rotate")
-        self.assertEqual((0, 1), (status, errors.count("use weights")))
-        self.assertRegex(self.link.wait_for("XREADGROUP"), "STREAMS mail >$")
+        self.assertNotEqual(0, status)
+        self.assertRegex(errors, "'mail' only once.* use weights")
+        self.assertNotIn("Traceback", errors)
 
     def test_only_a_time_limit_implies_fail_when_hung(self) -> None:
         self.assertTrue(self.worker_arguments("worker shop:limited mail")["fail_when_hung"])

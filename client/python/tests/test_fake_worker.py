@@ -126,11 +126,10 @@ class FakeWorkerTest(unittest.TestCase):
         self.assertEqual("boom", dead.death.reason)
         self.assertIsNone(JobRouter()(dead))
 
-    def test_declare_warns_of_a_short_backoff_and_of_a_dead_letter_stream(self) -> None:
-        with self.assertLogs("quorumlog") as logs:
-            self.jobs.declare("files", timeout=5, backoff=5)
+    def test_declare_refuses_a_backoff_below_the_timeout(self) -> None:
+        self.jobs.declare("files", timeout=5, backoff=5)
+        with self.assertRaisesRegex(JobsError, "'mail'.*backoff of 5000 ms.* 30000 ms.*retry policy"):
             self.jobs.declare("mail", backoff=5, lazy=True)
-            self.jobs.declare("files:dead")
-        backoff, dead_letters = logs.output
-        self.assertRegex(backoff, "'mail'.*backoff of 5000 ms.* 30000 ms.*retry policy")
-        self.assertRegex(dead_letters, "'files:dead'.*on_dead")
+
+    def test_declare_refuses_a_dead_letter_stream(self) -> None:
+        self.assertRaisesRegex(JobsError, "'files:dead'.*on_dead", self.jobs.declare, "files:dead")

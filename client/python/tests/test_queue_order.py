@@ -111,15 +111,11 @@ class ReadOrderTest(RetryingTest):
         turns = ["mail:dead bulk:dead", "bulk:dead mail:dead"]
         self.assert_reads(*turns, *turns, start="XREADGROUP GROUP on-dead")
 
-    def test_rotate_gives_a_repeated_queue_one_turn_and_warns_once(self) -> None:
-        self.script(delivery("mail", "1-0"), delivery("bulk", "1-0"))
-        with self.assertLogs("quorumlog", "WARNING") as logs:
-            self.start("mail mail bulk mail bulk", rotate=True)
-            self.assert_reads("mail bulk", "bulk mail", "mail bulk")
-        (warning,) = logs.output
-        self.assertRegex(warning, "'mail' gets only one turn.* use weights")
+    def test_rotate_refuses_a_repeated_queue(self) -> None:
+        with self.assertRaisesRegex(ValueError, "'mail' only once.* use weights"):
+            self.start("bulk mail mail", rotate=True)
 
-    def test_neither_rotate_nor_a_repeated_queue_alone_warns(self) -> None:
-        with self.assertNoLogs("quorumlog", "WARNING"):
-            self.start("mail bulk", rotate=True)
-            self.start("mail mail bulk")
+    def test_without_rotate_a_repeated_queue_is_read_once(self) -> None:
+        self.script(delivery("mail", "1-0"))
+        self.start("mail mail bulk")
+        self.assert_reads("mail bulk", "mail bulk")

@@ -179,7 +179,6 @@ class RetriesTest(RetryingTest):
         self.assertRaisesRegex(TypeError, "RetryPolicy", self.worker, retry=3)
         self.assertRaisesRegex(TypeError, "async", self.worker, retry=asyncio.sleep)
 
-    def test_a_backoff_below_the_timeout_gets_a_warning(self) -> None:
-        with self.assertLogs("quorumlog", "WARNING") as logs:
+    def test_a_lazy_queue_with_a_backoff_below_the_timeout_is_refused_at_once(self) -> None:
+        with self.assertRaisesRegex(JobsError, "backoff of 5000 ms.* 30000 ms.*retry policy"):
             self.jobs.declare("mail", backoff=5, lazy=True)
-        self.assertRegex(logs.output[0], "backoff of 5000 ms.* 30000 ms.*retry policy")

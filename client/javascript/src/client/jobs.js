@@ -6,7 +6,7 @@
 const {Link} = require('../connection/link.js');
 const {readSettings} = require('../connection/settings.js');
 const {Producer} = require('../producer/producer.js');
-const {checkQueueOptions, warnOfMistakes} = require('../setup/queue-options.js');
+const {checkDeclaration} = require('../setup/queue-options.js');
 const {Setup} = require('../setup/setup.js');
 const {MiddlewareChain} = require('../values/middleware.js');
 const {callingRun} = require('../worker/job-run.js');
@@ -41,18 +41,16 @@ class Jobs {
         if (!options?.lazy) {
             return this.#declareNow(name, options);
         }
-        checkQueueOptions(options);
+        checkDeclaration(name, options);
         const queue = this.queue(name, options.group);
-        warnOfMistakes(name, options, this.#link.settings.log);
         this.#setup.declareLater(name, options);
         return queue;
     }
 
     /** @param {string} name @param {api.QueueOptions} options */
     async #declareNow(name, options) {
-        checkQueueOptions(options);
+        checkDeclaration(name, options);
         const queue = this.queue(name, options.group);
-        warnOfMistakes(name, options, this.#link.settings.log);
         await this.#link.retry(async () => {
             await this.#setup.lazyQueues.declare(name);
             await this.#setup.declare(name, options);
@@ -67,7 +65,7 @@ class Jobs {
 
     /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
     worker(queues, options = {}, ...extra) {
-        const all = checkedQueues(queues, options, extra, this.#link.settings.log);
+        const all = checkedQueues(queues, options, extra);
         const parts = {
             link: this.#link,
             setup: this.#setup,

@@ -254,9 +254,8 @@ class Queue {
  * @param {api.Queue | readonly api.Queue[]} queues
  * @param {api.WorkerOptions} options
  * @param {unknown[]} extra
- * @param {import('../values/log.js').Log} log
  */
-function checkedQueues(queues, options, extra, log) {
+function checkedQueues(queues, options, extra) {
     if (typeof options !== 'object') {
         throw new TypeError('worker takes options such as {concurrency: 8}; pass the handler to start or run');
     }
@@ -266,7 +265,7 @@ function checkedQueues(queues, options, extra, log) {
         throw new TypeError('a worker needs one or more results of queue() or await declare()');
     }
     const names = all.map(queue => queue.name);
-    checkOrder(names, options, log);
+    checkOrder(names, options);
     return all;
 }
 

@@ -23,20 +23,28 @@ function declaredPolicy(queue, options) {
 }
 
 /**
- * These are no errors, because such a declaration works if the queue exists.
+ * With `update`, only the cluster knows the timeout that the backoff must reach.
  * @param {string} queue
  * @param {QueueOptions} options
- * @param {import('../values/log.js').Log} log
  */
-function warnOfMistakes(queue, options, log) {
+function checkBackoff(queue, options) {
     const {timeout, backoff} = declaredPolicy(queue, options);
     if (!options.update && Number(backoff) < Number(timeout)) {
-        const problem = `can't be created with a backoff of ${backoff} ms, which is below its timeout of ${timeout} ms`;
-        const remedy = 'backoff is the longest delay, so set the first one in the retry policy of a worker or a route';
-        log.warn(`the queue '${queue}' ${problem}; ${remedy}`);
+        throw new JobsError(
+            `the queue '${queue}' can't have a backoff of ${backoff} ms, which is below its timeout of ${timeout} ms; ` +
+                'backoff is the longest delay, so declare a shorter timeout, or set the first delay in the retry ' +
+                'policy of a worker or a route',
+        );
     }
-    if (queue.endsWith(DEAD_SUFFIX)) {
-        log.warn(`a worker of '${queue}' can delete the dead letters that it handles; use the option onDead instead`);
+}
+
+/** @param {string} queue */
+function checkQueueName(queue) {
+    if (required(queue).endsWith(DEAD_SUFFIX)) {
+        throw new JobsError(
+            `'${queue}' can't be declared, because its workers would delete dead letters; use the option onDead, ` +
+                `or a name that does not end in ${DEAD_SUFFIX}`,
+        );
     }
 }
 
@@ -94,9 +102,11 @@ function checkPositive(name, value) {
 
 /**
  * Finds the mistakes that a node would otherwise report only at the queue's first use.
+ * @param {string} queue
  * @param {QueueOptions} options
  */
-function checkQueueOptions(options) {
+function checkDeclaration(queue, options) {
+    checkQueueName(queue);
     checkNames(options);
     checkOrder(options);
     checkKeepEnded(options);
@@ -113,8 +123,8 @@ function checkQueueOptions(options) {
         checkPositive('rate.per', rate.per);
     }
     [group, orderBy].filter(name => name !== undefined).forEach(required);
+    checkBackoff(queue, options);
 }
 
-exports.checkQueueOptions = checkQueueOptions;
+exports.checkDeclaration = checkDeclaration;
 exports.declaredPolicy = declaredPolicy;
-exports.warnOfMistakes = warnOfMistakes;

@@ -8,7 +8,7 @@ const {asFunction} = require('../worker/job-router.js');
 const {Log} = require('../values/log.js');
 const {MiddlewareChain} = require('../values/middleware.js');
 const {checkedQueues, Queue} = require('../client/queue.js');
-const {checkQueueOptions, warnOfMistakes} = require('../setup/queue-options.js');
+const {checkDeclaration} = require('../setup/queue-options.js');
 const {RecordedRun} = require('./recorded-run.js');
 const {RecordingBackend} = require('./recording-backend.js');
 const {reasonOf} = require('../values/reasons.js');
@@ -39,8 +39,7 @@ class TestJobs {
     /** @param {string} name @param {api.QueueOptions & {lazy?: boolean}} options @returns {any} */
     declare(name, options = {}) {
         const open = () => {
-            checkQueueOptions(options);
-            warnOfMistakes(required(name), options, this.#log);
+            checkDeclaration(name, options);
             this.#backend.declare(name, options);
             return this.queue(name, options.group);
         };
@@ -54,7 +53,7 @@ class TestJobs {
 
     /** @param {api.Queue | readonly api.Queue[]} queues @param {api.WorkerOptions} options @param {unknown[]} extra */
     worker(queues, options = {}, ...extra) {
-        const names = checkedQueues(queues, options, extra, this.#log).map(nameOf);
+        const names = checkedQueues(queues, options, extra).map(nameOf);
         const worker = new TestWorker(names, options, this.#backend, this.#middleware, this.#log);
         this.#workers.push(worker);
         return worker;

@@ -51,8 +51,8 @@ class QueueOrder {
     }
 }
 
-/** @param {string[]} queues @param {OrderOptions} options @param {import('../values/log.js').Log} log */
-function checkOrder(queues, {rotate = false, weights}, log) {
+/** @param {string[]} queues @param {OrderOptions} options */
+function checkOrder(queues, {rotate = false, weights}) {
     const count = new Set(queues).size;
     if (count > MAX_QUEUES) {
         const remedy = 'divide them among several workers';
@@ -61,7 +61,7 @@ function checkOrder(queues, {rotate = false, weights}, log) {
     if (weights !== undefined) {
         checkWeights(queues, rotate, weights);
     } else if (rotate) {
-        warnOfRepeatedQueue(queues, log);
+        checkRotation(queues);
     }
 }
 
@@ -89,14 +89,12 @@ function checkWeights(queues, rotates, weights) {
     }
 }
 
-/** @param {string[]} queues @param {import('../values/log.js').Log} log */
-function warnOfRepeatedQueue(queues, log) {
+/** @param {string[]} queues */
+function checkRotation(queues) {
     const repeated = firstRepeated(queues);
     if (repeated !== undefined) {
-        log.warn(
-            `with rotate, the queue '${repeated}' gets only one turn, although it is repeated; ` +
-                'to give it a larger share, name it once, and use weights instead of rotate',
-        );
+        const remedy = 'to give it a larger share, use weights instead';
+        throw new RangeError(`with rotate, name the queue '${repeated}' only once; ${remedy}`);
     }
 }
 

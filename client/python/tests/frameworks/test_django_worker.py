@@ -130,9 +130,10 @@ class WorkerTest(unittest.TestCase):
         ):
             call_command("quorumlog_worker", "--weights=3,1")
 
-    def test_rotate_warns_of_a_repeated_queue(self) -> None:
-        with self.assertLogs("quorumlog", "WARNING") as logs, self.worker("urgent", "urgent", "default", "--rotate"):
-            self.assertEqual(1, str(logs.output).count("use weights"))
+    def test_rotate_refuses_a_repeated_queue(self) -> None:
+        self.enterContext(patch.object(Worker, "run"))
+        with self.settings({}), self.assertRaisesRegex(CommandError, "'urgent' only once.* use weights"):
+            call_command("quorumlog_worker", "urgent", "urgent", "default", "--rotate")
 
     def test_child_also_imports_the_tasks_that_only_its_parent_has_found(self) -> None:
         directory = self.enterContext(tempfile.TemporaryDirectory())

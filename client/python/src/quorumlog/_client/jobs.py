@@ -12,16 +12,15 @@ from .._connection.link import Link
 from .._connection.settings import Settings
 from .._producer.awaitables import awaitable
 from .._producer.producer import Producer
-from .._setup.options import Options, check_options, warn_of_mistakes
+from .._setup.options import Options, check_options, check_queue
 from .._setup.setup import Setup
 from .._tracked.job_poller import JobPoller
 from .._values.fields import Duration, millis, seconds
 from .._values.job import DeadJob, Handler, JobResult, check_handler
 from .._values.middleware import Chain, Middleware
 from .._values.own_thread import in_own_thread
-from .._worker.children import main_module
 from .._worker.handler_options import HandlerOptions, RetryOption, TimeLimitOption
-from .._worker.queue_order import check_count, check_weights, warn_of_repeated_queue
+from .._worker.queue_order import check_count, check_rotation, check_weights
 from .._worker.threads import runs_handlers
 from .._worker.worker import CLOSING_END, DEFAULT_GRACE_PERIOD, Worker
 from .._worker.worker_options import WorkerOptions
@@ -123,7 +122,7 @@ class Jobs:
         if update:
             options["update"] = 1
         check_options(options)
-        warn_of_mistakes(name, options)
+        check_queue(name, options)
         if lazy:
             self._declare_later(name, group, options)
         else:
@@ -265,8 +264,8 @@ def _check_order(queues: Sequence[str], rotates: bool, weights: Sequence[int] | 
     check_count(queues)
     if weights is not None:
         check_weights(queues, rotates, weights)
-    elif rotates and not main_module.is_child_importing:
-        warn_of_repeated_queue(queues)
+    elif rotates:
+        check_rotation(queues)
 
 
 def _check_processes(processes: bool, max_jobs_per_child: int | None) -> None:

@@ -4,7 +4,6 @@ from collections.abc import Mapping
 
 from .._values.errors import JobsError
 from .._values.fields import DEAD_SUFFIX
-from .._values.log import log
 
 _DEFAULT_TIMEOUT_MS = 30_000
 _DEFAULT_BACKOFF_MS = 600_000
@@ -54,14 +53,17 @@ def with_defaults(options: Options) -> Options:
     return {"redeliver": timeout, "backoff": max(_DEFAULT_BACKOFF_MS, timeout), "maxdeliver": 5, **options}
 
 
-def warn_of_mistakes(queue: str, options: Options) -> None:
-    """These are no errors, because such a declaration works if the queue exists."""
+def check_queue(queue: str, options: Options) -> None:
+    """With `update`, only the cluster knows the timeout that the backoff must reach."""
     policy = with_defaults(options)
     if "update" not in options and int(policy["backoff"]) < int(policy["redeliver"]):
-        message = (
-            "the queue %r can't be created with a backoff of %s ms, which is below its timeout of %s ms;"
-            " backoff is the longest delay, so set the first one in the retry policy of a worker or a route"
+        raise JobsError(
+            f"the queue {queue!r} can't have a backoff of {policy['backoff']} ms, which is below its timeout of"
+            f" {policy['redeliver']} ms; backoff is the longest delay, so declare a shorter timeout, or set the first"
+            " delay in the retry policy of a worker or a route"
         )
-        log.warning(message, queue, policy["backoff"], policy["redeliver"])
     if queue.endswith(DEAD_SUFFIX):
-        log.warning("a worker of %r can delete the dead letters that it handles; use the option on_dead instead", queue)
+        raise JobsError(
+            f"{queue!r} can't be declared, because its workers would delete dead letters; use the option on_dead, or"
+            f" a name that does not end in {DEAD_SUFFIX}"
+        )

@@ -3,8 +3,6 @@
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from .._values.log import log
-
 _MAX_QUEUES = 16_384  # One read takes no more streams.
 _MAX_WEIGHT = 1000
 
@@ -55,12 +53,10 @@ def check_weights(queues: Sequence[str], rotates: bool, weights: Sequence[int]) 
             raise ValueError(f"weights must be whole numbers from 1 to 1,000, but one is {weight!r}")
 
 
-def warn_of_repeated_queue(queues: Sequence[str]) -> None:
+def check_rotation(queues: Sequence[str]) -> None:
     if repeated := _first_repeated(queues):
-        log.warning(
-            "with rotate, the queue %r gets only one turn, although it is repeated; "
-            "to give it a larger share, name it once, and use weights instead of rotate",
-            repeated,
+        raise ValueError(
+            f"with rotate, name the queue {repeated!r} only once; to give it a larger share, use weights instead"
         )
 
 

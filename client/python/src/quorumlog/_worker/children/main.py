@@ -65,7 +65,6 @@ class _Child:
         sys.argv = setup.argv
         # This ends the process, because the application might catch an error and try again.
         main_module.before_worker_start = lambda: self._fail_to_start(RuntimeError(_UNGUARDED))
-        main_module.is_child_importing = True
         try:
             log_forwarding.name_loggers_as_in_parent()
             self._load(setup)
@@ -75,7 +74,6 @@ class _Child:
         except BaseException as error:
             self._fail_to_start(error)
         main_module.before_worker_start = lambda: None
-        main_module.is_child_importing = False
         self._signals.install()
 
     def _load(self, setup: Setup) -> None:

@@ -16,9 +16,6 @@ _imported: ModuleType | None = None
 # A child sets this while it imports the application, and each worker calls it when it starts.
 before_worker_start: Callable[[], None] = lambda: None  # noqa: E731
 
-# A child's import repeats the application's calls, whose warnings the parent has already logged.
-is_child_importing = False
-
 
 def name_in_parent(name: str) -> str:
     return MAIN + name.removeprefix(MAIN_IN_CHILD) if name.partition(".")[0] == MAIN_IN_CHILD else name

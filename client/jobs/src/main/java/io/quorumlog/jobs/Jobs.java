@@ -98,8 +98,7 @@ public final class Jobs implements AutoCloseable {
      */
     public JobQueue declare(final String name, final QueueOptions options) {
         final JobQueue queue = new JobQueue(this, name, options.values.get("group"));
-        options.validate();
-        options.warnOfMistakes(name);
+        options.validate(name);
         backend.declare(name, options);
         return queue;
     }

@@ -194,26 +194,26 @@ public final class QueueOptions {
         }
     }
 
-    void validate() {
+    void validate(final String queue) {
         if (values.containsKey(KEEP_RESULTS) && !isTracked()) {
             throw new IllegalArgumentException("only tracked jobs have results, so keepResults needs tracked");
         }
         if (values.containsKey("unordered") && (!values.containsKey("maxpending") || values.containsKey("orderby"))) {
             throw new JobsException("turning strictOrder off needs maxInFlight, and excludes orderBy");
         }
-    }
-
-    /** These are no errors, because such a declaration works if the queue exists. */
-    void warnOfMistakes(final String queue) {
+        // With the option update, only the cluster knows the timeout that the backoff must reach.
         final QueueSetup.Policy policy = policy(queue, values, 0);
         if (!values.containsKey(UPDATE) && policy.backoffMs() < policy.timeoutMs()) {
-            Log.warn("the queue '" + queue + "' can't be created with a backoff of " + policy.backoffMs()
-                    + " ms, which is below its timeout of " + policy.timeoutMs() + " ms; backoff is the longest delay,"
-                    + " so set the first one in the retry policy of a worker or a route");
+            throw new JobsException(
+                    "the queue '" + queue + "' can't have a backoff of " + policy.backoffMs()
+                            + " ms, which is below its timeout of " + policy.timeoutMs()
+                            + " ms; backoff is the longest delay,"
+                            + " so declare a shorter timeout, or set the first delay in the retry policy of a worker or a route");
         }
         if (queue.endsWith(Fields.DEAD_SUFFIX)) {
-            Log.warn("a worker of '" + queue
-                    + "' can delete the dead letters that it handles; use the option onDead instead");
+            throw new JobsException("'" + queue + "' can't be declared, because its workers would delete dead letters;"
+                    + " use the option onDead, Spring's @DeadJobListener, or a name that does not end in "
+                    + Fields.DEAD_SUFFIX);
         }
     }
 

@@ -98,11 +98,11 @@ final class QueueOrder {
         }
     }
 
-    static void warnOfRepeatedQueue(final List<String> queues) {
+    static void checkRotation(final List<String> queues) {
         final Optional<String> repeated = firstRepeated(queues);
         if (repeated.isPresent()) {
-            Log.warn("with rotate, the queue '" + repeated.get() + "' gets only one turn, although it is repeated; "
-                    + "to give it a larger share, name it once, and use weights instead of rotate");
+            throw new IllegalArgumentException("with rotate, name the queue '" + repeated.get()
+                    + "' only once; to give it a larger share, use weights instead");
         }
     }
 

@@ -247,9 +247,7 @@ public final class Worker implements AutoCloseable {
         /** Makes the queues take turns, so that a busy one starves no other. */
         public Builder rotate() {
             require(weights.isEmpty(), TWO_ORDERS);
-            if (!rotates) {
-                QueueOrder.warnOfRepeatedQueue(queueNames());
-            }
+            QueueOrder.checkRotation(queueNames());
             rotates = true;
             return this;
         }
@@ -341,7 +339,10 @@ public final class Worker implements AutoCloseable {
             return new Worker(jobs, options, handler);
         }
 
-        /** Starts a worker in the background. It throws a {@link JobsException} if the cluster answers, and a queue is not usable. */
+        /**
+         * Starts a worker in the background. It throws a {@link JobsException} if the cluster answers, and a queue is not usable. A later
+         * failure shows only in {@link Worker#state} and in the log, so use {@link #run} if the process must fail with its worker.
+         */
         public Worker start(final JobHandler handler) {
             final Worker worker = build(handler);
             worker.start();

@@ -3,6 +3,8 @@ package io.quorumlog.jobs;
 import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
 import static io.quorumlog.jobs.ScriptedLink.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -63,18 +65,15 @@ final class ReadOrderTest extends RetryingTest {
     }
 
     @Test
-    void rotateGivesARepeatedQueueOneTurnAndWarnsOnce() {
-        scriptReads(delivery("mail", "1-0"), delivery("bulk", "1-0"));
-        workerOf("mail", "mail", "bulk", "mail", "bulk").rotate().rotate().start(WAIT);
-        assertReads(BATCH_READ, List.of("mail bulk", "bulk mail", "mail bulk"));
-        assertEquals(1, logged("weights"));
-        assertEquals(1, logged("'mail' gets only one turn.* use weights"));
+    void rotateRefusesARepeatedQueue() {
+        final Exception error = assertThrows(IllegalArgumentException.class, workerOf("bulk", "mail", "mail")::rotate);
+        assertTrue(error.getMessage().matches(".*'mail' only once.* use weights.*"), error::getMessage);
     }
 
     @Test
-    void neitherRotateNorARepeatedQueueAloneWarns() {
-        workerOf("mail", "bulk").rotate().start(WAIT);
+    void withoutRotateARepeatedQueueIsReadOnce() {
+        scriptReads(delivery("mail", "1-0"));
         workerOf("mail", "mail", "bulk").start(WAIT);
-        assertEquals(0, logged("weights"));
+        assertReads(BATCH_READ, List.of("mail bulk", "mail bulk"));
     }
 }

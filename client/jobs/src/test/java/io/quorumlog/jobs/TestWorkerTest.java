@@ -174,13 +174,19 @@ final class TestWorkerTest extends RetryingTest {
     }
 
     @Test
-    void declareWarnsOfAShortBackoffAndOfADeadLetterStream() {
+    void declareRefusesABackoffBelowTheTimeout() {
         final QueueOptions options = QueueOptions.defaults().backoff(Duration.ofSeconds(5));
         jobs.declare("files", options.timeout(Duration.ofSeconds(5)));
-        jobs.declare("mail", options.lazy());
-        jobs.declare("files:dead");
-        assertEquals(0, logged("'files'"));
-        assertEquals(1, logged("'mail'.*backoff of 5000 ms.* 30000 ms.*retry policy"));
-        assertEquals(1, logged("'files:dead'.*onDead"));
+        jobs.declare("files", options.update());
+        final Exception error = assertThrows(JobsException.class, () -> jobs.declare("mail", options.lazy()));
+        assertTrue(
+                error.getMessage().matches(".*'mail'.*backoff of 5000 ms.* 30000 ms.*retry policy.*"),
+                error::getMessage);
+    }
+
+    @Test
+    void declareRefusesADeadLetterStream() {
+        final Exception error = assertThrows(JobsException.class, () -> jobs.declare("files:dead"));
+        assertTrue(error.getMessage().matches(".*'files:dead'.*onDead.*"), error::getMessage);
     }
 }
