@@ -86,7 +86,10 @@ class Worker:
         self._child_loader: ChildLoader | None = None  # With it, a child builds its own handler and middleware.
 
     def start(self, handler: Callable[[Job], object]) -> "Worker":
-        """Starts it in daemon threads. Close it before the program ends, or its running jobs time out."""
+        """Starts it in daemon threads. Close it before the program ends, or its running jobs time out.
+
+        A later failure shows only in `state` and in the log, so use `run` if the process must fail with its worker.
+        """
         self._start(handler, None)
         return self
 
