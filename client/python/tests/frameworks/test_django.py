@@ -153,8 +153,8 @@ class BackendTest(unittest.TestCase):
             with override_settings(TASKS={"default": {**BACKEND, "OPTIONS": options}}):
                 self.assertRaisesRegex(CommandError, "typo", call_command, "check")
 
-    def test_system_check_warns_of_a_queue_whose_results_get_too_long_an_id(self) -> None:
-        for length, is_tracked, expected in [(30, True, []), (31, True, ["quorumlog.W002"]), (31, False, [])]:
+    def test_system_check_refuses_a_queue_whose_results_get_too_long_an_id(self) -> None:
+        for length, is_tracked, expected in [(30, True, []), (31, True, ["quorumlog.E002"]), (31, False, [])]:
             name = "q" * length
             places: list[tuple[list[str], dict[str, Any]]] = [([name], {}), ([], {"queues": {name: {}}})]
             for listed, options in places:
@@ -163,7 +163,7 @@ class BackendTest(unittest.TestCase):
                     override_settings(TASKS={"default": backend}),
                     patch.dict("quorumlog.django.backend._clients", default=FakeJobs()),
                 ):
-                    self.assertEqual(expected, [each.id for each in checks.run_checks()])
+                    self.assertEqual(expected, [each.id for each in checks.run_checks() if each.is_serious()])
                     self.assertEqual(bool(expected), len(echoing.using(queue_name=name).enqueue("").id) >= 64)
 
     def test_command_names_a_wrong_argument(self) -> None:

@@ -167,16 +167,16 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
             return [checks.Error(f"TASKS[{self.alias!r}] has wrong OPTIONS: {error}", id="quorumlog.E001")]
         except OSError as error:  # A build that runs management commands may lack the TLS files.
             return [checks.Warning(f"TASKS[{self.alias!r}] can't connect: {error}", id="quorumlog.W001")]
-        return self._name_warnings()
+        return self._name_errors()
 
-    def _name_warnings(self) -> list[checks.Warning]:
+    def _name_errors(self) -> list[checks.Error]:
         names = dict.fromkeys(map(as_text, [*self.queue_names, *self.options.get("queues", ())]))
         return [
-            checks.Warning(
+            checks.Error(
                 f"the queue {name!r} of TASKS[{self.alias!r}] makes a result's ID longer than the {_MAX_ID_LENGTH} "
                 "characters that Django allows",
                 hint=f"Give the queue a name of at most {_MAX_QUEUE_LENGTH} characters.",
-                id="quorumlog.W002",
+                id="quorumlog.E002",
             )
             for name in names
             if self._is_tracked and len(name) > _MAX_QUEUE_LENGTH
