@@ -92,8 +92,12 @@ class TrackedCase {
             const handles = await this.#queue.submitAll(keys.map(key => ({fields: fieldsOf(key), key})));
             return handles.map(addedOrJoined);
         },
-        send: async v => (this.#sentId = await this.#queue.send(fieldsOf(v))),
-        'send-later': async v => (this.#sentId = await this.#queue.sendIn(HOUR_MS, fieldsOf(v))),
+        send: async v => {
+            this.#sentId = await this.#queue.send(fieldsOf(v));
+        },
+        'send-later': async v => {
+            this.#sentId = await this.#queue.sendIn(HOUR_MS, fieldsOf(v));
+        },
         'send-once': (id, v) => this.#queue.sendOnce(id, fieldsOf(v)),
         schedule: (key, v) => this.#queue.schedule(key, HOUR_MS, fieldsOf(v)),
         repeat: (key, v) => this.#queue.repeat(key, {every: 300 * 24 * HOUR_MS}, fieldsOf(v)),

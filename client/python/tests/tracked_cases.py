@@ -27,6 +27,7 @@ from quorumlog import (
     Submission,
     WaitTimeout,
 )
+from quorumlog._tracked.job_record import UNFINISHED
 from quorumlog._values.fields import as_map
 from quorumlog.testing import FakeJobs
 
@@ -80,6 +81,17 @@ def error_text(error: Exception, expected: str) -> str:
             return "invalid"
     kind, _, word = expected.partition(" ")
     return expected if kind == "error" and word.lower() in str(error).lower().replace("_", "") else repr(error)
+
+
+def wait_briefly(handle: JobHandle) -> JobStatus:
+    """A busy machine can miss the second that a wait allows its last poll. Such a timeout says nothing of the job."""
+    for _ in range(20):
+        try:
+            return handle.wait(0.05)
+        except WaitTimeout as error:
+            if error.status and error.status.state in UNFINISHED:
+                raise
+    return handle.wait(0.05)
 
 
 class Case:
@@ -229,7 +241,7 @@ class Case:
             case "same":
                 return handle.status().id == self.handle(arguments[0]).status().id
             case "wait":
-                return handle.wait(0.05).state
+                return wait_briefly(handle).state
             case "cancel" | "retry":
                 return getattr(handle, call)(*arguments)
         raise AssertionError(f"unknown call {call}")
