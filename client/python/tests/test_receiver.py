@@ -34,7 +34,7 @@ class ReceiverTest(ScriptedTest):
         addition = "XADD mail:scheduled NOMKSTREAM NOKEY * to ada job-at +1s500ms"
         reports = self.reports_of(lambda job: job.follow_up("mail", FIELDS, delay=1.5))
         self.assertEqual([f"MULTI XACK mail workers IFOWNER c1 1-0; {addition}"] * 2, reports)
-        self.assertEqual(["done"], self.outcomes)
+        self.assertEqual(["unknown"], self.outcomes)
 
     def test_lost_job_is_canceled_and_not_reported(self) -> None:
         self.link.always("XCLAIM", [])

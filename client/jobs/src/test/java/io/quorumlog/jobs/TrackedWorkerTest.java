@@ -29,19 +29,24 @@ class TrackedWorkerTest extends TrackedScriptedTest {
     }
 
     private List<String> finish(final JobHandler handler) {
+        return finish(Outcome.DONE, handler);
+    }
+
+    private List<String> finish(final Outcome outcome, final JobHandler handler) {
         final Worker worker = worker().start(handler);
         ScriptedLink.until(() -> !outcomes.isEmpty() && !worker.pool.ledger.any(job -> true));
-        assertEquals(List.of(Outcome.DONE), outcomes);
+        assertEquals(List.of(outcome), outcomes);
         assertNotEquals(Worker.State.FAILED, worker.state());
         return link.requests("XJOBDONE|" + REPORTS);
     }
 
     @Test
-    void aLostReportIsRepeatedWithItsResultAndZeroConfirmsIt() {
+    void aLostReportIsRepeatedWithItsResultAndZeroEndsIt() {
         link.policy(List.of("maxpending", 1, "redeliver", 60_000));
         link.once(DONE, 0);
         link.once(DONE, LOST_REPLY);
-        final List<String> reports = finish(job -> job.setResult(job.id() + " " + job.text("job-serial")));
+        final List<String> reports =
+                finish(Outcome.UNKNOWN, job -> job.setResult(job.id() + " " + job.text("job-serial")));
         assertEquals(Collections.nCopies(2, DONE + " IFOWNER c1 RESULT 7000:k forwarded"), reports);
     }
 

@@ -88,7 +88,8 @@ final class RoutesIT extends Scenarios {
         apps.forEach(app -> app.begin("send", queueOf(app), "n=" + name));
         for (final Driver app : apps) {
             app.reply("ok");
-            app.await("result " + name + " DONE");
+            // A change of the leader can lose the reply to a report.
+            assertFinds("^(DONE|UNKNOWN) ", app.await("result " + name));
         }
     }
 

@@ -124,7 +124,7 @@ final class WorkerRulesIT extends WiredScenarios {
         add("thrown", "follow:" + other + ",throw");
         steal(running("stolen", "follow:" + other + ",deaf"));
         app.tell("stolen", "return");
-        assertFinds("a DONE.*missing FAILED.*thrown FAILED.*stolen LOST", app.await("result", 4));
+        assertFinds("a UNKNOWN.*missing FAILED.*thrown FAILED.*stolen LOST", app.await("result", 4));
         app.call("close");
         assertEquals(List.of("a"), values(other, "n"));
         assertEquals(List.of("a"), values(other + ":scheduled", "n"));
