@@ -45,15 +45,23 @@ final class WatchedThread extends Thread {
 
     @Override
     public void interrupt() {
-        if (equals(currentThread()) ? !defersInterrupts(CALLERS.getCallerClass()) : isInChannel()) {
+        if (equals(currentThread())
+                ? !CALLERS.walk(frames -> frames.skip(1).limit(1).anyMatch(WatchedThread::defersInterrupts))
+                : isInChannel()) {
             notice();
         }
         super.interrupt();
     }
 
-    /** Calls such as {@code join} and {@code lock} restore the flag after they have done all their work. An executor's close does not. */
-    private static boolean defersInterrupts(final Class<?> caller) {
-        return caller.getPackageName().startsWith("java.util.concurrent") && caller != ExecutorService.class;
+    /**
+     * Calls such as {@code join}, {@code lock} and Logback's {@code putUninterruptibly} restore the flag after they have done all their work.
+     * An executor's {@code close} restores it after it has canceled its tasks.
+     */
+    private static boolean defersInterrupts(final StackWalker.StackFrame caller) {
+        final Class<?> type = caller.getDeclaringClass();
+        return caller.getMethodName().endsWith("Uninterruptibly")
+                || (type.getPackageName().startsWith("java.util.concurrent")
+                        && !ExecutorService.class.isAssignableFrom(type));
     }
 
     /** An interrupt ends a channel's call without a look at the flag, and leaves that set. */

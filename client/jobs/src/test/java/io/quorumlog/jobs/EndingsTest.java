@@ -17,6 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -107,8 +112,22 @@ final class EndingsTest extends ScriptedTest {
             case "joins" ->
                 CompletableFuture.runAsync(() -> ignoreCancellation(job)).join();
             case "reads" -> read(job);
+            case "closes" -> closeWithTask(Executors.newVirtualThreadPerTaskExecutor());
+            case "forks" -> closeWithTask(new ForkJoinPool(1));
+            case "defers" -> waitUninterruptibly(job);
             default -> assertEquals("returns", kind);
         }
+    }
+
+    private static void closeWithTask(final ExecutorService executor) {
+        try (executor) {
+            var _ = executor.submit(() -> new CountDownLatch(1).await(1, TimeUnit.HOURS));
+        }
+    }
+
+    private static void waitUninterruptibly(final Job job) {
+        assertThrows(InterruptedException.class, () -> WAIT.handle(job));
+        Thread.currentThread().interrupt();
     }
 
     /** The run counts as started once it is blocked, because a channel looks at the flag before that. */
