@@ -4,12 +4,15 @@
 
 /** Each pattern keeps its first group. A failed search never passes the start of the next one, so the time is linear. */
 const PATTERNS = [
+    // A password among a JDBC URL's properties. This comes first, because the next pattern stops at an @ in it.
+    /(;(?:password|pwd)=)[^\0- ">]*[^\0- ">'),.:;\]]/gi,
     // A password, even with an unescaped slash. Digits before a path, a query or a quote are a port.
     /(:\/\/[^\0- /:?"[]*:)(?![0-9]+[/?"'])(?:[^\0- /]+|[^\0- :]+)(?=@)/g,
     // A user without a password, which is often a token.
     /(:\/\/)[^\0- /:?"]+(?=:?@)/g,
     // A query's value, without the punctuation after it. Many errors quote only the path, so it needs no scheme.
-    /([?&][^\0- ?&="]+=|;[Pp]assword=)[^\0- &">]*[^\0- &">'),.:;\]]/g,
+    // In SQL, a placeholder is followed by a comma or a parenthesis.
+    /([?&](?![,)])[^\0- ?&="]+=)[^\0- &">]*[^\0- &">'),.:;\]]/g,
 ];
 
 /**

@@ -4,12 +4,15 @@ import re
 
 # Each pattern keeps its first group. A failed search never passes the start of the next one, so the time is linear.
 _PATTERNS = (
+    # A password among a JDBC URL's properties. This comes first, because the next pattern stops at an @ in it.
+    re.compile(r"""(;(?:password|pwd)=)[^\x00-\x20">]*[^\x00-\x20">'),.:;\]]""", re.IGNORECASE),
     # A password, even with an unescaped slash. Digits before a path, a query or a quote are a port.
     re.compile(r"""(://[^\x00-\x20/:?"\[]*:)(?![0-9]+[/?"'])(?:[^\x00-\x20/]+|[^\x00-\x20:]+)(?=@)"""),
     # A user without a password, which is often a token.
     re.compile(r"""(://)[^\x00-\x20/:?"]+(?=:?@)"""),
     # A query's value, without the punctuation after it. Many errors quote only the path, so it needs no scheme.
-    re.compile(r"""([?&][^\x00-\x20?&="]+=|;[Pp]assword=)[^\x00-\x20&">]*[^\x00-\x20&">'),.:;\]]"""),
+    # In SQL, a placeholder is followed by a comma or a parenthesis.
+    re.compile(r"""([?&](?![,)])[^\x00-\x20?&="]+=)[^\x00-\x20&">]*[^\x00-\x20&">'),.:;\]]"""),
 )
 
 

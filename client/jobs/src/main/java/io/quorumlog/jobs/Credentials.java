@@ -7,13 +7,15 @@ import java.util.regex.Pattern;
 final class Credentials {
     /** Each pattern keeps its first group. A failed search never passes the start of the next one, so the time is linear. */
     private static final List<Pattern> PATTERNS = List.of(
+            // A password among a JDBC URL's properties. This comes first, because the next pattern stops at an @ in it.
+            Pattern.compile("(?i)(;(?:password|pwd)=)[^\\x00-\\x20\">]*[^\\x00-\\x20\">'),.:;\\]]"),
             // A password, even with an unescaped slash. Digits before a path, a query or a quote are a port.
             Pattern.compile("(://[^\\x00-\\x20/:?\"\\[]*:)(?![0-9]+[/?\"'])(?:[^\\x00-\\x20/]+|[^\\x00-\\x20:]+)(?=@)"),
             // A user without a password, which is often a token.
             Pattern.compile("(://)[^\\x00-\\x20/:?\"]+(?=:?@)"),
             // A query's value, without the punctuation after it. Many errors quote only the path, so it needs no
-            // scheme.
-            Pattern.compile("([?&][^\\x00-\\x20?&=\"]+=|;[Pp]assword=)[^\\x00-\\x20&\">]*[^\\x00-\\x20&\">'),.:;\\]]"));
+            // scheme. In SQL, a placeholder is followed by a comma or a parenthesis.
+            Pattern.compile("([?&](?![,)])[^\\x00-\\x20?&=\"]+=)[^\\x00-\\x20&\">]*[^\\x00-\\x20&\">'),.:;\\]]"));
 
     private Credentials() {}
 
