@@ -5,6 +5,8 @@ from kombu import Exchange, Queue
 from kombu.exceptions import OperationalError
 from scripted_link import until
 
+from quorumlog import JobsError
+
 
 class ExchangesTest(CeleryTest):
     def run_service(self, queue: str, kind: str, key: str) -> None:
@@ -33,6 +35,13 @@ class ExchangesTest(CeleryTest):
         self.assertEqual(["audit", "mail"], self.receivers("order.paid"))
         self.assertEqual(["audit"], self.receivers("user.new"))
         self.assertEqual(2, len(self.link.streams["events:bindings"]))
+
+    def test_a_deleted_queue_gets_no_tasks_and_is_not_created_again(self) -> None:
+        for queue in ("billing", "mail"):
+            self.run_service(queue, "direct", "paid")
+        self.assertEqual(["billing", "mail"], self.receivers("paid"))
+        self.link.always("XINFO CONFIG mail$", JobsError("ERR no such key", kind="missing"))
+        self.assertEqual(["billing"], self.receivers("paid"))
 
     def test_a_sender_that_cannot_learn_all_bindings_sends_nothing(self) -> None:
         own = Queue("billing", Exchange("events"), "paid")

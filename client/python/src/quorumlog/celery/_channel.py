@@ -79,10 +79,11 @@ class Channel(virtual.Channel):  # type: ignore[misc]
                 self._queues.send(queue, message)
 
     def _route(self, exchange: str, routing_key: str) -> list[str]:
-        """The sender's own queues count even if no worker has stored their bindings yet."""
+        """The sender's own queues always count. A stored binding must not create its deleted queue again."""
+        own = set(self._lookup(exchange, routing_key))
         stored = self._bindings.of(exchange) if exchange else []
-        queues = {binding.queue for binding in stored if binding.matches(routing_key)}
-        return sorted(queues.union(self._lookup(exchange, routing_key)))
+        others = {binding.queue for binding in stored if binding.matches(routing_key)} - own
+        return sorted(own.union(filter(self._queues.exists, others)))
 
     def _broadcast(self, message: dict[str, Any], exchange: str, routing_key: str) -> None:
         if not is_command(exchange):

@@ -12,7 +12,7 @@ from kombu.utils import json
 from .._client.jobs import Jobs
 from .._client.queue import Queue
 from .._connection.link import checked
-from .._setup.setup import Policy
+from .._setup.setup import Policy, unless
 from .._values.errors import JobsError, SendError
 from .._values.fields import Command, as_map, scheduled_stream, with_units
 from .._values.log import log
@@ -39,6 +39,9 @@ class Queues:
             streams = self._options.streams(name)
             self._declared[name] = {step: self._jobs.declare(streams[step], **arguments) for step in streams}
         return self._declared[name]
+
+    def exists(self, name: str) -> bool:
+        return bool(unless("missing", lambda: self._jobs._link.ask("XINFO", "CONFIG", self._options.prefix + name)))
 
     def allow_blocking_tasks(self, name: str) -> None:
         """Outside the prefork pool, a task can block the renewals. The timeout must allow that for as long as Redis."""
