@@ -208,15 +208,17 @@ class TransactionsTest(unittest.TestCase):
                     transaction.set_rollback(True, failing)
         self.assertEqual(["none"], self.sent())
 
-    def test_manual_transaction_counts_too(self) -> None:
-        for end in (transaction.rollback, transaction.commit):
-            transaction.set_autocommit(False)
-            echoing.enqueue(end.__name__)
-            end()
-            transaction.set_autocommit(True)
-        self.assertEqual(["commit"], self.sent())
+    def test_manual_transaction_is_refused_because_its_commit_runs_no_callbacks(self) -> None:
+        transaction.set_autocommit(False)
+        self.addCleanup(transaction.set_autocommit, True)
+        self.addCleanup(transaction.rollback)
+        self.assertRaisesRegex(transaction.TransactionManagementError, "outbox", echoing.enqueue, "a")
+        with transaction.atomic():
+            self.assertRaisesRegex(transaction.TransactionManagementError, "outbox", echoing.enqueue, "a")
+        self.assertEqual([], self.sent())
 
     def test_atomic_block_that_never_runs_callbacks_is_refused(self) -> None:
+        connections["other"].close()
         with patch.dict(connections["other"].settings_dict, AUTOCOMMIT=False), transaction.atomic("other"):
             self.assertRaisesRegex(transaction.TransactionManagementError, "outbox", echoing.enqueue, "a")
 

@@ -21,20 +21,20 @@ def after_commit(send: Callable[[], None]) -> None:
             if not uncommitted:
                 send()
 
-        # After set_autocommit(False), Django accepts a callback only inside an atomic block.
-        with transaction.atomic(alias, savepoint=False):
-            transaction.on_commit(on_commit, alias)
+        transaction.on_commit(on_commit, alias)
 
 
 def _is_in_transaction(connection: BaseDatabaseWrapper) -> bool:
     # A TestCase never commits, and its transaction also surrounds code that has none in production.
     if any(block._from_testcase for block in connection.atomic_blocks):
         return False
-    if connection.settings_dict["AUTOCOMMIT"]:
-        return connection.in_atomic_block or (connection.connection is not None and not connection.autocommit)
-    if connection.in_atomic_block:
+    if connection.in_atomic_block and connection.commit_on_exit:
+        return True
+    # A manual commit runs no callbacks, and the next rollback drops them.
+    is_turned_off = connection.settings_dict["AUTOCOMMIT"] and connection.connection and not connection.autocommit
+    if connection.in_atomic_block or is_turned_off:
         raise transaction.TransactionManagementError(
-            f"a task can't wait for the commit of the database {connection.alias!r}, whose AUTOCOMMIT is off; "
-            "enqueue it after the atomic block and its commit, or use the outbox"
+            f"a task can't wait for a manual commit of the database {connection.alias!r}, whose autocommit is off; "
+            "enqueue it after the commit and any set_autocommit(True), outside an atomic block, or use the outbox"
         )
     return False
