@@ -109,6 +109,7 @@ test('an invalid job does not reach the database', async t => {
     await assert.rejects(outbox.send({to: '\0'}), /NUL/);
     await assert.rejects(outbox.send({to: 'x'.repeat(1_000_000)}), /million bytes/);
     await assert.rejects(outbox.cancel('k'.repeat(1025)), /1,024 bytes/);
+    await assert.rejects(outbox.cancel('1798931365842-7'), /ID of a plain job/);
     await assert.rejects(outbox.schedule('post-\ud83d', 1, FIELDS), /surrogate/);
     await assert.rejects(outbox.submit(FIELDS, Object({delay: 1})), /needs a key/);
     await assert.rejects(outbox.submit({'dead-letter-reason': ''}, {key: 'k'}), /reserved/);

@@ -129,6 +129,11 @@ class OutboxTest(ScriptedTest):
         self.assertRaisesRegex(ValueError, "reserved", outbox.submit, {"dead-letter-reason": ""}, key="k")
         self.assertEqual([], connection.rows)
 
+    def test_cancel_refuses_the_id_of_a_plain_job(self) -> None:
+        for connection in (Psycopg(autocommit=False), AsyncPsycopg(autocommit=False)):
+            self.assertRaisesRegex(ValueError, "ID of a plain job", self.call, connection, "cancel", "1798931365842-7")
+            self.assertEqual([], connection.rows)
+
     def test_the_database_decides_if_the_driver_cannot_tell(self) -> None:
         django: Any = Django(autocommit=False)
         django.connection = SimpleNamespace(info=SimpleNamespace(transaction_status=IDLE), status=PSYCOPG2_HAS_BEGUN)

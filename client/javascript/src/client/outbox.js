@@ -6,6 +6,7 @@
 /** @import {Row, Timing} from '../producer/outbox-row.js' */
 const {isUtf8} = require('node:buffer');
 const {checkOptions, KEY, millis, refuseExtra, wellFormed} = require('../values/fields.js');
+const {refusePlainId} = require('../tracked/job-store.js');
 const {withCauses} = require('../values/reasons.js');
 const {insertWithCallback, isCallback} = require('../producer/outbox-callback.js');
 const {insertWithClient, isClient, tableIn} = require('../producer/outbox-client.js');
@@ -26,6 +27,7 @@ const NEEDS_FORMAT_2 =
 
 /** @implements {api.Outbox} */
 class Outbox {
+    #store;
     #queue;
     #middleware;
     #target;
@@ -33,18 +35,19 @@ class Outbox {
     #onInserted;
 
     /**
-     * @param {string} queue
+     * @param {import('../tracked/job-store.js').JobStore} store
      * @param {import('../values/middleware.js').MiddlewareChain} middleware
      * @param {api.PostgresClient | api.OutboxCallback} target
      * @param {api.OutboxOptions} options
      * @param {(row: Row) => Promise<void> | undefined} onInserted
      */
-    constructor(queue, middleware, target, options, onInserted) {
+    constructor(store, middleware, target, options, onInserted) {
         checkOptions(options, 'schema');
         if (options.schema !== undefined && isCallback(target)) {
             throw new TypeError('a callback takes no schema; name it in the query, as in tenant.quorumlog_send');
         }
-        this.#queue = queue;
+        this.#store = store;
+        this.#queue = store.queue;
         this.#middleware = middleware;
         this.#target = target;
         this.#table = tableIn(options.schema);
@@ -91,7 +94,8 @@ class Outbox {
 
     /** @param {string} key */
     async cancel(key) {
-        await this.#insert(null, {key: checkedKey(key)});
+        refusePlainId(this.#store, checkedKey(key));
+        await this.#insert(null, {key});
     }
 
     /** @param {api.Fields} fields @param {Timing} timing @param {unknown[]} extra */

@@ -66,7 +66,7 @@ class Queue {
 
     /** @param {api.PostgresClient | api.OutboxCallback} target @param {api.OutboxOptions} options */
     outbox(target, options = {}) {
-        return new Outbox(this.name, this.#middleware, target, options, row => this.#backend.recordRow?.(row));
+        return new Outbox(this.#store, this.#middleware, target, options, row => this.#backend.recordRow?.(row));
     }
 
     /** @param {api.Fields} fields @param {unknown[]} extra */

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from .._producer.outbox_callback import CallbackWriter, is_callback
 from .._producer.outbox_connection import ConnectionWriter, is_connection
 from .._producer.outbox_row import Row
+from .._tracked.job_store import JobStore
 from .._tracked.submission import Submission, Until
 from .._values.fields import KEY, Duration, Fields, millis, time_text
 from .._values.middleware import Chain
@@ -33,9 +34,10 @@ class Outbox:
     """
 
     def __init__(
-        self, queue: str, chain: Chain, target: Any, schema: str | None, on_inserted: Callable[[Row], None]
+        self, store: JobStore, chain: Chain, target: Any, schema: str | None, on_inserted: Callable[[Row], None]
     ) -> None:
-        self._queue = queue
+        self._store = store
+        self._queue = store.queue
         self._chain = chain
         self._target = target
         self._schema = schema
@@ -78,7 +80,7 @@ class Outbox:
 
     def cancel(self, key: str) -> None:
         """Cancels like `Queue.cancel`, but only once the relay gets to this row."""
-        self._insert(None, _Timing(key=_checked_key(key)))
+        self._insert(None, self._cancellation(key))
 
     async def asend(self, fields: Fields) -> None:
         await self._aadd(fields, _Timing())
@@ -109,7 +111,11 @@ class Outbox:
             await self._ainsert(text, timing)
 
     async def acancel(self, key: str) -> None:
-        await self._ainsert(None, _Timing(key=_checked_key(key)))
+        await self._ainsert(None, self._cancellation(key))
+
+    def _cancellation(self, key: str) -> _Timing:
+        self._store.refuse_plain_id(_checked_key(key))
+        return _Timing(key=key)
 
     def _add(self, fields: Fields, timing: _Timing) -> None:
         self._chain.send(self._queue, fields, lambda encoded: self._insert(_to_json(encoded), timing))

@@ -83,7 +83,7 @@ class Queue:
         With another data layer, pass a callback instead. It runs `SELECT quorumlog_send($1)` with its argument in the
         transaction, and returns the query's result. Each send calls it twice.
         """
-        return Outbox(self.name, self._chain, connection, schema, self._record_row)
+        return Outbox(self._job_store, self._chain, connection, schema, self._record_row)
 
     def _record_row(self, row: Row) -> None:
         """Lets the test client see what an outbox has inserted."""

@@ -261,6 +261,7 @@ final class OutboxSenderTest {
         assertThrows(IllegalArgumentException.class, () -> outbox.send(Map.of("to", "\0")));
         assertThrows(IllegalArgumentException.class, () -> outbox.send(Map.of("to", "x".repeat(1_000_000))));
         assertThrows(IllegalArgumentException.class, () -> outbox.cancel("k".repeat(1025)));
+        assertThrows(IllegalArgumentException.class, () -> outbox.cancel("1798931365842-7"));
         final String cut = "post-" + Character.highSurrogate(0x1F600);
         assertThrows(IllegalArgumentException.class, () -> outbox.schedule(cut, Duration.ofHours(1), FIELDS));
         assertThrows(IllegalArgumentException.class, () -> outbox.submit(Submission.of(FIELDS)));
