@@ -44,6 +44,7 @@ final class RecurringSchedule {
     private final boolean mayCancel;
     private Map<String, Stamp> stamps = new HashMap<>();
     private boolean isFirstRound = true;
+    private boolean mayList = true;
 
     /** The name is empty if the application has none. */
     RecurringSchedule(
@@ -99,12 +100,13 @@ final class RecurringSchedule {
         return listed.size();
     }
 
-    /** An application without recurring jobs needs no right to list them. */
+    /** An application without recurring jobs needs no right to list them. Each further request would add a refusal to the node's log. */
     private List<ScheduledJob> list() {
         try {
-            return queue.scheduled(MOST_LISTED);
+            return mayList ? queue.scheduled(MOST_LISTED) : List.of();
         } catch (JobsException e) {
             if (declared.isEmpty() && e.kind() == JobsException.Kind.FORBIDDEN) {
+                mayList = false;
                 return List.of();
             }
             throw e;

@@ -34,7 +34,8 @@ import org.springframework.context.annotation.Configuration;
 @Timeout(120)
 abstract class Applications {
     @RegisterExtension
-    static final QuorumLogCluster cluster = QuorumLogCluster.ofOne().tls().user("app", "admin", "secret");
+    static final QuorumLogCluster cluster =
+            QuorumLogCluster.ofOne().tls().user("app", "admin", "secret").user("nobody", "streams", "secret");
 
     /** What the beans have seen. */
     static final BlockingQueue<String> events = new LinkedBlockingQueue<>();

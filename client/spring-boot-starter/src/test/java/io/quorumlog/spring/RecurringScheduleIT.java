@@ -22,12 +22,7 @@ class RecurringScheduleIT extends Applications {
     private static final Map<String, Integer> NEW = Map.of("added", 4, "changed", 5, "kept", 2);
     private static final int ENOUGH_ROUNDS = 5;
 
-    private final Jobs jobs = Jobs.connect(
-            QuorumLogClient.builder()
-                    .servers(cluster.servers())
-                    .tlsCa(cluster.certificate())
-                    .user("app", "secret"),
-            Jobs.DEFAULT_TIMEOUT);
+    private final Jobs jobs = connectAs("app");
 
     static class Listener {
         @JobListener(queues = "${q}")
@@ -42,6 +37,15 @@ class RecurringScheduleIT extends Applications {
     @AfterEach
     void closeClient() {
         jobs.close();
+    }
+
+    private static Jobs connectAs(final String user) {
+        return Jobs.connect(
+                QuorumLogClient.builder()
+                        .servers(cluster.servers())
+                        .tlsCa(cluster.certificate())
+                        .user(user, "secret"),
+                Jobs.DEFAULT_TIMEOUT);
     }
 
     /** Starts a process whose rules have these periods in days. */
@@ -138,6 +142,17 @@ class RecurringScheduleIT extends Applications {
         runRounds(process("shop", true, Map.of()));
         assertEquals(others, stored());
         assertEquals(4, others.size());
+    }
+
+    @Test
+    void aProcessWithoutRulesThatMayNotListThemAsksOnlyOnce() {
+        final RecurringSchedule process;
+        try (Jobs refused = connectAs("nobody")) {
+            process = new RecurringSchedule(refused.queue(queue), "shop", true, Map.of());
+            assertEquals(0, process.runRound());
+        }
+        // A further request would throw, because the client is closed.
+        assertEquals(0, process.runRound());
     }
 
     @Test
