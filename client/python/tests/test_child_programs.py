@@ -50,17 +50,16 @@ import ctypes, subprocess
 from quorumlog._worker.children import orphans
 
 def handle(job):
-    for command in ("sleep 0.1", "setsid sleep 0.1", "setsid sh -c 'sleep 0.1 & echo $!'"):
-        for pid in subprocess.check_output(command + " & echo $!", shell=True, text=True).split():
-            child_handlers.note("orphans", pid)
+    for command in ("sleep 0.1 & echo $!", "setsid sh -c 'sleep 0.1 & echo $!'"):
+        child_handlers.note("orphans", subprocess.check_output(command, shell=True, text=True).strip())
     child_handlers.waits_for_go(job)
 
 if __name__ == "__main__":
     PR_SET_CHILD_SUBREAPER = 36
     assert ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0
     orphans._FIRST_PID, orphans._INTERVAL = os.getpid(), 0.2
-    own = subprocess.Popen(["sh", "-c", "exit 7"])
-    atexit.register(lambda: print(own.wait()))
+    own = [subprocess.Popen(["sh", "-c", "exit 7"], start_new_session=is_new) for is_new in (False, True)]
+    atexit.register(lambda: print(*(each.wait() for each in own)))
 """
 
 
@@ -74,10 +73,10 @@ class ChildProgramsTest(ProgramTest):
         self.write("app.py", guard=ORPHANS + GUARD)
         program = self.launch("app.py", "nothing")
         self.await_running()
-        self.assertEqual(4, len(notes("orphans")))
+        self.assertEqual(2, len(notes("orphans")))
         until(lambda: not any(os.path.exists(f"/proc/{pid}") for pid in notes("orphans")))
         path("go").touch()
-        self.assertEqual("7\n", program.communicate(timeout=60)[0])
+        self.assertEqual("7 7\n", program.communicate(timeout=60)[0])
 
     def test_the_main_module_may_define_the_handler_its_errors_and_the_client(self) -> None:
         for name, command in (("app.py", "app.py"), ("app.py", "-m app"), ("pkg/__main__.py", "-m pkg")):
