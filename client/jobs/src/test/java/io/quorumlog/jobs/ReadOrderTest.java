@@ -67,7 +67,7 @@ final class ReadOrderTest extends RetryingTest {
     @Test
     void rotateRefusesARepeatedQueue() {
         final Exception error = assertThrows(IllegalArgumentException.class, workerOf("bulk", "mail", "mail")::rotate);
-        assertTrue(error.getMessage().matches(".*'mail' only once.* use weights.*"), error::getMessage);
+        assertTrue(error.toString().matches(".*'mail' only once.* use weights.*"), error::getMessage);
     }
 
     @Test

@@ -180,13 +180,12 @@ final class TestWorkerTest extends RetryingTest {
         jobs.declare("files", options.update());
         final Exception error = assertThrows(JobsException.class, () -> jobs.declare("mail", options.lazy()));
         assertTrue(
-                error.getMessage().matches(".*'mail'.*backoff of 5000 ms.* 30000 ms.*retry policy.*"),
-                error::getMessage);
+                error.toString().matches(".*'mail'.*backoff of 5000 ms.* 30000 ms.*retry policy.*"), error::getMessage);
     }
 
     @Test
     void declareRefusesADeadLetterStream() {
         final Exception error = assertThrows(JobsException.class, () -> jobs.declare("files:dead"));
-        assertTrue(error.getMessage().matches(".*'files:dead'.*onDead.*"), error::getMessage);
+        assertTrue(error.toString().matches(".*'files:dead'.*onDead.*"), error::getMessage);
     }
 }
