@@ -117,6 +117,10 @@ class MemoryStore {
 
     /** @param {{key: string, isUntilStarted?: boolean, replaces?: boolean, predecessor?: string}} submission */
     #holder({key, isUntilStarted, replaces, predecessor}) {
+        const own = predecessor === undefined ? undefined : this.#named.get(`${predecessor}:${key}`);
+        if (this.#stateOf(own) === 'canceled') {
+            return own;
+        }
         const latest = this.#named.get(keyReference(key));
         const followsAnother = predecessor !== undefined && latest?.jobId !== `${predecessor}:${key}`;
         const holding = isUntilStarted && !followsAnother ? UNSTARTED : UNFINISHED;

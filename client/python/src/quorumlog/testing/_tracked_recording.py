@@ -68,6 +68,9 @@ class TrackedRecording(Recording):
         return HolderId(holder.reference)
 
     def _holder(self, new: NewTrackedJob, now: datetime) -> JobRecord | None:
+        own = self.find(Reference(new.predecessor, new.key.encode()), now) if new.predecessor else None
+        if own and own.state == "canceled":
+            return own
         latest = self.find(Reference.of_key(new.key), now)
         until = new.until if new.predecessor in (None, latest.reference.prefix) else "ended"
         return latest if latest.state in (_REPLACEABLE if new.replace else _HOLDING[until]) else None

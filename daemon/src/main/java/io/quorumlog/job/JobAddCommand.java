@@ -84,6 +84,10 @@ final class JobAddCommand extends JobWriteCommand {
         }
         final DirectBuffer key = view(request, Submission.KEY_AT);
         final ScheduleKey hash = ScheduleKey.of(key);
+        final JobId canceled = submission.canceledPredecessor(hash, queue);
+        if (canceled != null) {
+            return planDuplicate(canceled, queue);
+        }
         final Job latest = queue.latest(hash);
         final boolean isHeld = submission.isHeldBy(latest);
         if (isHeld && !submission.replaces) {

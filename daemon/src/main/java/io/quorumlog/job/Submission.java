@@ -5,6 +5,7 @@ import io.quorumlog.command.stream.IdmpOptions;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Keyword;
 import io.quorumlog.stream.JobId;
+import io.quorumlog.stream.ScheduleKey;
 import io.quorumlog.stream.queue.DeadLetter;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -87,6 +88,13 @@ final class Submission {
             return latest.state().isUnstarted() || (replacesRetrying && latest.state() == JobState.RETRYING);
         }
         return latest.state().isUnfinished();
+    }
+
+    /** The job that AFTER names, if it is canceled. Its handler learns of that only at its next renewal, and must not continue it. */
+    @Nullable
+    JobId canceledPredecessor(final ScheduleKey key, final JobQueue queue) {
+        final Job job = predecessor == 0 ? Job.UNKNOWN : queue.find(new JobId(key, predecessor));
+        return job.state() == JobState.CANCELED ? job.id() : null;
     }
 
     private boolean isPredecessor(final Job job) {

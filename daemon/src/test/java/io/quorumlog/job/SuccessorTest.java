@@ -45,6 +45,35 @@ class SuccessorTest extends TrackedQueueFixture {
         assertEquals(duplicate, ask("XJOBADD q k " + after(job)));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "UNTIL STARTED ", "REPLACE ", "IDMP p 1 "})
+    void canceledJobGetsNoSuccessor(final String options) {
+        final String job = jobIn("running", "k");
+        run("XJOBCANCEL q " + job + " running");
+        assertEquals("0 " + serial(job), ask("XJOBADD q k AT +1h " + options + after(job)));
+        assertEquals("canceled", state("key:k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"done", "running", "scheduled"})
+    void canceledJobGetsNoSuccessorAfterItsKeyWasReused(final String state) {
+        final String job = jobIn("running", "k");
+        run("XJOBCANCEL q " + job + " running");
+        final String later = jobIn(state, "k");
+        assertEquals("0 " + serial(job), ask("XJOBADD q k " + after(job)));
+        assertEquals("0 " + serial(job), ask("XJOBADD q k REPLACE " + after(job)));
+        assertEquals(state, state(later));
+        assertEquals(state, state("key:k"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"done", "dead", "unknown"})
+    void jobThatHasEndedOtherwiseGetsItsSuccessor(final String state) {
+        final String job = jobIn(state, "k");
+        run("XJOBCANCEL q " + submit("k", after(job)));
+        assertEquals("ready", state(submit("k", after(job))));
+    }
+
     @Test
     void needsOneSerialAndLevel13() {
         assertRefused("ERR", "AFTER", "XJOBADD q k AFTER 0 FIELDS");

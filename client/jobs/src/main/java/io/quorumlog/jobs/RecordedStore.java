@@ -79,6 +79,13 @@ final class RecordedStore implements JobStore {
     }
 
     private Optional<RecordedJob> holder(final NewJob job) {
+        return Optional.ofNullable(job.predecessor())
+                .flatMap(serial -> jobs().find(JobReference.ofId(serial + ":" + job.key())))
+                .filter(own -> describe(own).state == JobState.CANCELED)
+                .or(() -> latestHolder(job));
+    }
+
+    private Optional<RecordedJob> latestHolder(final NewJob job) {
         return unfinished(Objects.requireNonNull(job.key())).filter(old -> switch (describe(old).state) {
             case RUNNING -> modeAgainst(old, job) == Submission.Mode.UNTIL_ENDED;
             case RETRYING -> modeAgainst(old, job) != Submission.Mode.UNTIL_STARTED;

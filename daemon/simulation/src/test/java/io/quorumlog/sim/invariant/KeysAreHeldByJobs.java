@@ -5,7 +5,10 @@ import io.quorumlog.sim.invariant.JobSubmission.Effect;
 import io.quorumlog.sim.invariant.JobSubmission.Mode;
 import java.util.Optional;
 
-/** A submission is a duplicate, or replaces a job, exactly if its key's latest job holds the key. Nothing else holds a key. */
+/**
+ * A submission is a duplicate, or replaces a job, exactly if its key's latest job holds the key. Nothing else holds a key, except that a
+ * canceled job holds it against its own successor.
+ */
 final class KeysAreHeldByJobs extends SimulationInvariant {
     private final JobHistory history;
 
@@ -52,6 +55,12 @@ final class KeysAreHeldByJobs extends SimulationInvariant {
     }
 
     private static Optional<ObservedJob> holder(final JobSubmission submission, final JobSnapshot state) {
+        return Optional.ofNullable(state.jobs().get(submission.after() + ":" + submission.key()))
+                .filter(job -> job.state() == ObservedJob.State.CANCELED)
+                .or(() -> latestHolder(submission, state));
+    }
+
+    private static Optional<ObservedJob> latestHolder(final JobSubmission submission, final JobSnapshot state) {
         return state.latestOf(submission.key()).filter(job -> switch (submission.mode()) {
             case UNTIL_ENDED ->
                 job.serial().equals(submission.after())
