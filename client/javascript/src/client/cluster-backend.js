@@ -59,7 +59,8 @@ class ClusterBackend {
         const ids = await this.#producer.send(jobs).catch(error => {
             throw new SendError(explained(error.cause, queue, 'add'), error.added, error.uncertain);
         });
-        if (caller?.queue === queue && ids.includes(caller.id)) {
+        const idsForNow = ids.filter((_, i) => !jobs[i].submission.time && !jobs[i].submission.predecessor);
+        if (caller?.queue === queue && idsForNow.includes(caller.id)) {
             this.#producer.warnings.onOwnKeySubmitted(caller);
         }
         return ids;

@@ -146,7 +146,7 @@ public final class JobQueue {
     private List<JobHandle> storeTracked(final List<NewJob> batch) {
         final List<JobHandle> handles = new ArrayList<>();
         for (final Receipt receipt : storeAll(batch, null)) {
-            jobs.warnings.onSubmitted(name, receipt.id());
+            jobs.warnings.onSubmitted(batch.get(handles.size()), receipt.id());
             handles.add(new JobHandle(this, JobReference.ofId(receipt.id()), receipt.isAdded()));
         }
         return List.copyOf(handles);

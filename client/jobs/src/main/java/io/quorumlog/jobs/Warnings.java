@@ -74,9 +74,10 @@ final class Warnings {
         }
     }
 
-    void onSubmitted(final String queue, final String id) {
-        final Job own = RunningJob.of(queue).orElse(null);
-        if (own != null && own.id().equals(id) && !hasWarnedOfOwnKey.getAndSet(true)) {
+    void onSubmitted(final NewJob job, final String id) {
+        final Job own = RunningJob.of(job.queue()).orElse(null);
+        final boolean isForNow = job.time() == null && job.predecessor() == null;
+        if (isForNow && own != null && own.id().equals(id) && !hasWarnedOfOwnKey.getAndSet(true)) {
             Log.warn("the handler of " + own + " has submitted its own key for now, which adds nothing;"
                     + " for another run, submit with a delay, or with until(Until.STARTED)");
         }

@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,19 @@ final class OwnKeyTest {
         });
         test.runWorker("mail");
         assertEquals(List.of(true, false), added);
+    }
+
+    @Test
+    void aDuplicateWithADelayIsNoReasonForAWarning() throws Exception {
+        final JobHandle poll = queue.submit(POLL);
+        test.drain("mail", job -> {
+            added.add(queue.submit(NEXT.until(Until.ENDED)).added());
+            poll.cancel(JobState.RUNNING);
+            added.add(queue.submit(NEXT).added());
+            added.add(queue.submit(POLL.delay(Duration.ZERO)).added());
+        });
+        assertEquals(List.of(false, false, false), added);
+        assertFalse(test.jobs().warnings.hasWarnedOfOwnKey.get());
     }
 
     @Test
