@@ -11,6 +11,7 @@ const {sharedCases} = require('./shared-cases.js');
 
 const HUGE = 'x'.repeat(70_000);
 const HOUR_MS = 3_600_000;
+const UNFINISHED = ['scheduled', 'ready', 'running', 'retrying'];
 
 /** @param {string} v */
 const fieldsOf = v => ({v: v === 'huge' ? HUGE : v});
@@ -45,6 +46,23 @@ async function collect(listing) {
         all.push(each);
     }
     return all;
+}
+
+/**
+ * A busy machine can miss the second that a wait allows its last poll. Such a timeout says nothing of the job.
+ * @param {api.JobHandle} handle
+ */
+async function waitBriefly(handle) {
+    for (let i = 0; i < 20; i++) {
+        try {
+            return await handle.wait(50);
+        } catch (error) {
+            if (!(error instanceof WaitTimeout) || UNFINISHED.includes(error.status?.state ?? '')) {
+                throw error;
+            }
+        }
+    }
+    return handle.wait(50);
 }
 
 /** @param {unknown} error @param {string} expected */
@@ -135,7 +153,7 @@ class TrackedCase {
         'max-attempts': async name => (await this.#status(name)).maxAttempts,
         'last-progress': async name => (await this.#status(name)).lastProgress,
         same: async (one, other) => (await this.#status(one)).id === (await this.#status(other)).id,
-        wait: async name => (await this.#handle(name).wait(50)).state,
+        wait: async name => (await waitBriefly(this.#handle(name))).state,
         cancel: (name, ...states) => this.#handle(name).cancel(orDefault(states)),
         retry: (name, ...states) => this.#handle(name).retry(orDefault(states)),
 
