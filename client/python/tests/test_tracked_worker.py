@@ -102,6 +102,9 @@ class TrackedWorkerTest(TrackedTest):
         self.link.always("XJOBADD", [0, "7"])
         with self.assertNoLogs("quorumlog", "WARNING"):
             self.run_job(lambda job: self.mail.submit(FIELDS, key="other"))
+            self.run_job(lambda job: self.mail.submit(FIELDS, key="k", delay=5))  # As if it had been canceled.
+            self.run_job(lambda job: self.mail.asubmit(FIELDS, key="k", delay=0))
+            self.run_job(lambda job: self.mail.submit(FIELDS, key="k", delay=5, until="ended"))
         with self.assertLogs("quorumlog", "WARNING") as logs:
             self.run_job(lambda job: self.mail.submit(FIELDS, key="k"))
         self.assertIn("until='started'", logs.output[0])

@@ -21,7 +21,7 @@ from .._tracked.job_poller import JobPoller
 from .._tracked.job_record import JobRecord, JobState, check_states
 from .._tracked.job_store import CHANGED, UNCERTAIN, JobStore
 from .._tracked.remedies import explained, with_remedy
-from .._tracked.submission import HolderId, Submission, Until
+from .._tracked.submission import HolderId, NewTrackedJob, Submission, Until
 from .._values.errors import JobsError, has_code
 from .._values.fields import (
     Duration,
@@ -255,14 +255,14 @@ class Queue:
             jobs.append(self._chain.send(self.name, each.fields, partial(each._new_job, self.name)))
         return self._submit(jobs)
 
-    def _submit(self, jobs: Sequence[NewJob]) -> list[JobHandle]:
+    def _submit(self, jobs: Sequence[NewTrackedJob]) -> list[JobHandle]:
         with explained(self.name, "add"):
-            return [self._on_submitted(job_id) for job_id in self._store(jobs)]
+            return [self._on_submitted(job, job_id) for job, job_id in zip(jobs, self._store(jobs), strict=True)]
 
-    def _on_submitted(self, job_id: str) -> JobHandle:
+    def _on_submitted(self, job: NewTrackedJob, job_id: str) -> JobHandle:
         self._setup.key_cancellation.note_tracked(self.name)
         is_added = not isinstance(job_id, HolderId)
-        if not is_added:
+        if not is_added and not job.time and not job.predecessor:
             self._producer.warnings.on_duplicate(self.name, job_id)
         return JobHandle(self, Reference.parse(job_id.encode()), is_added)
 
@@ -338,7 +338,7 @@ class Queue:
     async def _asubmit(self, fields: Fields, **options: Any) -> JobHandle:
         job = Submission(fields, **options)._new_job(self.name, encode(fields))
         with explained(self.name, "add"):
-            return self._on_submitted(await self._producer.asend(job, None))
+            return self._on_submitted(job, await self._producer.asend(job, None))
 
     @refusing_id_options
     async def _asend(self, fields: Fields) -> str:
