@@ -65,10 +65,17 @@ final class TrackedQueue {
         return jobIds;
     }
 
-    /** A quarter of the runs have handlers that submit their own key. Returns the serial of the job that was added last, if it has this key. */
+    /** A quarter of the runs have handlers that submit their own key. Returns the serial of the key's last added job, or an empty text. */
     String predecessor(final String key) {
-        final String[] job = jobIds.getLast().split(":", 2);
-        return keys.size() % 4 == 0 && job[1].equals(key) ? job[0] : "";
+        if (keys.size() % 4 != 0) {
+            return "";
+        }
+        return jobIds.reversed().stream()
+                .map(id -> id.split(":", 2))
+                .filter(job -> job[1].equals(key))
+                .map(job -> job[0])
+                .findFirst()
+                .orElse("");
     }
 
     String recentJobId(final SimRandom random) {
