@@ -28,6 +28,13 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-daemon</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-client</artifactId>
       <scope>test</scope>
     </dependency>

@@ -92,6 +92,12 @@ final class Node {
 
     /** Stops the node and exits with status 0; does not return. Must not be called on the event loop thread. */
     void stop() {
+        shutDown();
+        processExit.quietly(ProcessExit.STOPPED);
+    }
+
+    /** Stops the node, and leaves the process running. */
+    void shutDown() {
         final EventLoop running = requestStop();
         if (running != null) {
             running.requestStop();
@@ -104,7 +110,6 @@ final class Node {
         } else {
             LOG.info("stopped node={} before it had started", config.nodeId());
         }
-        processExit.quietly(ProcessExit.STOPPED);
     }
 
     /** Returns the loop to stop, or null if it has not started, in which case it never will. */

@@ -2,7 +2,7 @@ package io.quorumlog.libraries;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.Waiting;
 import io.quorumlog.processes.FreePorts;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -43,11 +43,11 @@ public final class Wire implements AutoCloseable {
 
         public String pass(final String reply) throws InterruptedException {
             reached.countDown();
-            return opened.await(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS) ? reply : null;
+            return opened.await(Waiting.PATIENCE.toSeconds(), TimeUnit.SECONDS) ? reply : null;
         }
 
         public void awaitReached() {
-            ProcessCluster.untilTrue("a request at the gate", () -> reached.getCount() == 0);
+            Waiting.untilTrue("a request at the gate", () -> reached.getCount() == 0);
         }
 
         public void open() {
@@ -148,8 +148,7 @@ public final class Wire implements AutoCloseable {
     /** Lets the program make progress, before a test asserts that something has not happened. */
     public void awaitMore(final String start, final int count) {
         final int goal = requests(start).size() + count;
-        ProcessCluster.untilTrue(
-                count + " more of " + start, () -> requests(start).size() >= goal);
+        Waiting.untilTrue(count + " more of " + start, () -> requests(start).size() >= goal);
     }
 
     private void serve(final Socket client) {

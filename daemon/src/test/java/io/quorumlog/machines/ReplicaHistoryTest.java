@@ -1,9 +1,10 @@
 package io.quorumlog.machines;
 
+import static io.quorumlog.Waiting.PATIENCE;
+import static io.quorumlog.Waiting.untilTrue;
 import static io.quorumlog.machines.Counter.add;
 import static io.quorumlog.machines.Counter.sumOf;
-import static io.quorumlog.machines.MachineFixture.PATIENCE;
-import static io.quorumlog.machines.MachineFixture.failureOf;
+import static io.quorumlog.machines.InProcessFixture.failureOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,8 +18,7 @@ import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.libraries.Wire;
-import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
+import io.quorumlog.node.InProcessNode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -27,19 +27,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Snapshots, and what replicas do if their log is trimmed, damaged or replaced. */
-@Tag("slow")
 @NullMarked
-final class ReplicaHistoryIT {
+final class ReplicaHistoryTest {
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(1);
+    static final InProcessNode NODE = new InProcessNode();
 
     @RegisterExtension
-    final MachineFixture machines = new MachineFixture(CLUSTER);
+    final InProcessFixture machines = new InProcessFixture(NODE);
 
     /** Returns a replica with the sum 1, whose first snapshot is stored. */
     private Replica<Counter> started() {
@@ -58,7 +56,7 @@ final class ReplicaHistoryIT {
         final Replica<Counter> ahead = started();
         final Wire wire = machines.wire();
         final Replica<Counter> lagging = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
         for (int i = 0; i < 2; i++) {
             ahead.propose(add(10));
@@ -85,13 +83,13 @@ final class ReplicaHistoryIT {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
         final Wire.Gate mark =
-                MachineFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
+                InProcessFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
         replica.propose(add(1));
         mark.awaitReached();
 
         final Thread closer = new Thread(replica::close);
         closer.start();
-        ProcessCluster.untilTrue("the closer's wait or end", () -> closer.getState() != Thread.State.RUNNABLE);
+        untilTrue("the closer's wait or end", () -> closer.getState() != Thread.State.RUNNABLE);
         mark.open();
 
         assertNull(replica.ended().join());
@@ -156,7 +154,7 @@ final class ReplicaHistoryIT {
         machines.call("XDEL", machines.log, ids.get(ids.size() - 1));
 
         machines.awaitError("planted");
-        ProcessCluster.untilTrue("the repair", () -> machines.length(machines.snapshots) == 2);
+        untilTrue("the repair", () -> machines.length(machines.snapshots) == 2);
         assertEquals(111, machines.open().read(Counter::sum));
     }
 
@@ -165,7 +163,7 @@ final class ReplicaHistoryIT {
         final Replica<Counter> ahead = started();
         final Wire wire = machines.wire();
         final Replica<Counter> lagging = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
         ahead.propose(add(10));
         ahead.propose(add(100));
@@ -197,7 +195,7 @@ final class ReplicaHistoryIT {
         started().close();
         final Wire wire = machines.wire();
         final Replica<Counter> old = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
         machines.call("DEL", machines.log, machines.snapshots);
         final Replica<Counter> fresh = started();

@@ -1,9 +1,10 @@
 package io.quorumlog.machines;
 
+import static io.quorumlog.Waiting.PATIENCE;
+import static io.quorumlog.Waiting.untilTrue;
 import static io.quorumlog.machines.Counter.add;
 import static io.quorumlog.machines.Counter.sumOf;
-import static io.quorumlog.machines.MachineFixture.PATIENCE;
-import static io.quorumlog.machines.MachineFixture.failureOf;
+import static io.quorumlog.machines.InProcessFixture.failureOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,8 +19,7 @@ import io.quorumlog.client.TooBigException;
 import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.libraries.Wire;
-import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
+import io.quorumlog.node.InProcessNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,24 +30,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Proposals and reads of replicas, against one node. */
-@Tag("slow")
 @NullMarked
-final class ReplicaIT {
+final class ReplicaTest {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(1);
+    static final InProcessNode NODE = new InProcessNode();
 
     @RegisterExtension
-    final MachineFixture machines = new MachineFixture(CLUSTER);
+    final InProcessFixture machines = new InProcessFixture(NODE);
 
     @Test
-    @Tag("core")
     void replicasApplyTheSameCommandsInTheirOrder() {
         final Replica<Counter> first = machines.open();
         final Replica<Counter> second = machines.open();
@@ -79,7 +76,7 @@ final class ReplicaIT {
         wire.once("EXEC", Wire.LOSE_REPLY);
 
         final CompletableFuture<byte @Nullable []> result = replica.proposeAsync(add(10));
-        ProcessCluster.untilTrue("the repeat", () -> machines.length(machines.log) >= before + 2);
+        untilTrue("the repeat", () -> machines.length(machines.log) >= before + 2);
         reads.open();
 
         assertEquals(11, sumOf(result.join()));
@@ -87,7 +84,7 @@ final class ReplicaIT {
     }
 
     private static Wire.Gate holdBackNextRead(final Wire wire) {
-        final Wire.Gate gate = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate gate = InProcessFixture.holdBack(wire, "XREAD");
         gate.awaitReached();
         return gate;
     }
@@ -103,10 +100,10 @@ final class ReplicaIT {
         });
 
         final CompletableFuture<byte @Nullable []> result = replica.proposeAsync(add(10));
-        ProcessCluster.untilTrue("the repeat", () -> wire.requests("EXEC").size() == 2);
+        untilTrue("the repeat", () -> wire.requests("EXEC").size() == 2);
         // The next batch proves that the sender has dealt with the refusal.
         final CompletableFuture<byte @Nullable []> next = replica.proposeAsync(add(1));
-        ProcessCluster.untilTrue("the next batch", () -> wire.requests("EXEC").size() == 3);
+        untilTrue("the next batch", () -> wire.requests("EXEC").size() == 3);
         reads.open();
 
         assertEquals(10, sumOf(result.join()));
@@ -160,7 +157,7 @@ final class ReplicaIT {
     void batchIsSplitIfTheNodeRefusesItsSize() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate first = MachineFixture.holdBack(wire, "EXEC");
+        final Wire.Gate first = InProcessFixture.holdBack(wire, "EXEC");
         final CompletableFuture<byte @Nullable []> alone = replica.proposeAsync(add(1));
         first.awaitReached();
         final List<CompletableFuture<byte @Nullable []>> together =
@@ -192,7 +189,7 @@ final class ReplicaIT {
         reads.open();
 
         // A waiting thread can run a future's callbacks itself, so this one only polls.
-        ProcessCluster.untilTrue("the callbacks", allowed::isDone);
+        untilTrue("the callbacks", allowed::isDone);
         refused.forEach(callback -> assertInstanceOf(IllegalStateException.class, failureOf(callback)));
         assertEquals(2, allowed.join());
         assertThrows(IllegalStateException.class, () -> replica.read(counter -> replica.proposeAsync(add(100))));
@@ -215,13 +212,13 @@ final class ReplicaIT {
                     .forEach(i ->
                             assertFalse(replica.proposeAsync(entry.payload()).isCancelled()));
         }));
-        ProcessCluster.untilTrue(
+        untilTrue(
                 "the listener's wait",
                 () -> tail.ended().isDone() || listener.join().getState() == Thread.State.TIMED_WAITING);
         reads.open();
 
         assertEquals(List.of(), machines.errors());
-        ProcessCluster.untilTrue("all commands", () -> replica.readLocal(Counter::sum) == count);
+        untilTrue("all commands", () -> replica.readLocal(Counter::sum) == count);
     }
 
     @Test
@@ -257,7 +254,7 @@ final class ReplicaIT {
         client.close();
         assertEquals(1, sumOf(replica.propose(add(1))));
         machines.awaitFirstSnapshot();
-        final Wire.Gate writes = MachineFixture.holdBack(wire, "EXEC");
+        final Wire.Gate writes = InProcessFixture.holdBack(wire, "EXEC");
         final CompletableFuture<byte @Nullable []> sent = replica.proposeAsync(add(1));
         writes.awaitReached();
         final CompletableFuture<byte @Nullable []> unsent = replica.proposeAsync(add(1));
@@ -270,7 +267,7 @@ final class ReplicaIT {
         assertThrows(IllegalStateException.class, () -> replica.propose(add(1)));
         assertEquals(List.of(), machines.errors());
         writes.open();
-        ProcessCluster.untilTrue(
+        untilTrue(
                 "the end of its threads",
                 () -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().contains(machines.name)));
