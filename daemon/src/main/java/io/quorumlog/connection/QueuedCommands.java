@@ -1,5 +1,8 @@
 package io.quorumlog.connection;
 
+import io.quorumlog.codec.command.Command;
+import org.jspecify.annotations.Nullable;
+
 /** What a connection knows of its transaction. */
 public interface QueuedCommands {
     /** The value for a connection that has never sent MULTI or WATCH. */
@@ -15,9 +18,9 @@ public interface QueuedCommands {
         return 0;
     }
 
-    /** Whether XQUEUE is among the queued commands. */
-    default boolean hasQueueCommand() {
-        return false;
+    /** A queued command that needs the newest feature level; null if there is none. */
+    default @Nullable Command commandOfNewestLevel() {
+        return null;
     }
 
     /** Makes EXEC fail, with the first reason given. */

@@ -1,6 +1,8 @@
 package io.quorumlog.job;
 
 import io.quorumlog.command.stream.Lookups;
+import io.quorumlog.command.stream.Protection;
+import io.quorumlog.request.CommandError;
 import io.quorumlog.stream.JobSettings;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.TableRoom;
@@ -58,6 +60,10 @@ final class JobsCheck {
 
     /** Outcomes are trimmed, so the stream must hold nothing else, now or later. */
     private @Nullable String outcomesError() {
+        final CommandError isProtected = Protection.targetError(settings.outcomes(), streams);
+        if (isProtected != null) {
+            return isProtected.text();
+        }
         final String fault = outcomesFault();
         if (fault == null) {
             return null;

@@ -64,11 +64,13 @@ public final class RowAudit {
     private void checkStreams() {
         final StreamRow stream = new StreamRow();
         final Row row = new Row();
+        int protectedStreams = 0;
         final UnsafeBuffer type = new UnsafeBuffer(new byte[] {StreamRow.TYPE});
         for (boolean has = rows.findAfter(type, 0, 1, row); has && StreamRow.isStream(row); has = rows.next(row)) {
-            stream.decodeValue(row);
+            stream.decode(row);
             checkGroups(stream.number);
             checkIdempotentIds(stream.number);
+            protectedStreams += isProtected(stream) ? 1 : 0;
         }
         final int allRows = rows.count(GroupKey.GROUP)
                 + rows.count(GroupKey.CONTENT)
@@ -76,6 +78,14 @@ public final class RowAudit {
                 + rows.count(IdmpRows.EXTRA_TYPE);
         Invariant.check(
                 visitedRows == allRows, "rows of groups or idempotent IDs belong to no stream, group or consumer");
+        Invariant.check(protectedStreams == rows.count(ProtectedStreams.TYPE), "a protected stream does not exist");
+    }
+
+    private boolean isProtected(final StreamRow stream) {
+        final UnsafeBuffer name = new UnsafeBuffer(new byte[1 + stream.nameLength()]);
+        name.putByte(0, ProtectedStreams.TYPE);
+        name.putBytes(1, stream.name());
+        return !stream.holdsRuns() && rows.find(name, 0, name.capacity(), new Row());
     }
 
     private void checkGroups(final long stream) {

@@ -159,6 +159,22 @@ public final class StreamOperations {
         return true;
     }
 
+    /** The stream exists, and does not have this setting yet. */
+    public boolean setProtected(final boolean isOn) {
+        final ProtectedStreams protection = streams.writer().protection();
+        final int bytes = protection.changeBytes() + Watches.MARK_BYTES;
+        if (!(isOn ? writer.reserve(bytes) : writer.reserveDeletion(bytes))) {
+            return false;
+        }
+        if (isOn) {
+            protection.put();
+        } else {
+            protection.deleteOfStream();
+        }
+        streams.watches().onChange();
+        return true;
+    }
+
     /** Deletes distinct messages that were just found, and returns their number. */
     public int deleteMessages(final IdList live) {
         if (live.size() == 0) {

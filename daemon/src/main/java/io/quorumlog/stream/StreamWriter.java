@@ -46,6 +46,7 @@ public final class StreamWriter {
     private final SavedSchedules saved;
     private final ScheduleKeys keys;
     private final JobSettingRows jobs;
+    private final ProtectedStreams protection;
     private final int maxMessageBytes;
     private final NativeMemory memory;
     private final RowMap rows;
@@ -83,8 +84,13 @@ public final class StreamWriter {
         this.saved = saved;
         keys = schedules.keys();
         this.jobs = jobs;
+        protection = new ProtectedStreams(rows, proposer, stream);
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
+    }
+
+    public ProtectedStreams protection() {
+        return protection;
     }
 
     /** The limit on the whole payload of a message that a client adds. */
@@ -148,6 +154,7 @@ public final class StreamWriter {
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
                 + jobs.deleteBytes()
+                + protection.deleteBytes()
                 + recreateBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES);
     }
@@ -176,6 +183,7 @@ public final class StreamWriter {
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
                 + jobs.deleteBytes()
+                + protection.deleteBytes()
                 + recreateBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES;
     }
@@ -303,6 +311,7 @@ public final class StreamWriter {
         idmp.deleteOfStream();
         keys.setField(null);
         jobs.deleteOfStream();
+        protection.deleteOfStream();
         index.drop(stream);
         groups.deleteGroups();
         proposer.delete(stream.buffer, stream.keyLength);
@@ -320,6 +329,7 @@ public final class StreamWriter {
                 + IdmpRows.DELETE_BYTES
                 + ScheduleKeys.CLEAR_BYTES
                 + jobs.deleteBytes()
+                + protection.deleteBytes()
                 + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
@@ -328,6 +338,7 @@ public final class StreamWriter {
         idmp.deleteAll();
         keys.deleteAllFields();
         jobs.deleteAll();
+        protection.deleteAll();
         type.putByte(0, StreamRow.TYPE);
         proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);

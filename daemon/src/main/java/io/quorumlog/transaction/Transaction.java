@@ -65,7 +65,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     private @Nullable TransactionReads reads;
 
     private boolean hasLongReply;
-    private boolean hasQueueCommand;
+    private @Nullable Command commandOfNewestLevel;
 
     /** Whether the last discarded attempt lacked table space for a tracked job. */
     boolean awaitsJobRoom;
@@ -172,7 +172,9 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         buffer.putLong(at, COMMAND);
         buffer.putInt(at + Long.BYTES, length);
         request.encode(buffer, at + HEADER_LENGTH);
-        hasQueueCommand |= request.command() == Command.XQUEUE;
+        if (request.command().is(CommandFlag.NEEDS_NEWEST_LEVEL)) {
+            commandOfNewestLevel = request.command();
+        }
         hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
         commands++;
         commandBytes += length;
@@ -286,8 +288,8 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     }
 
     @Override
-    public boolean hasQueueCommand() {
-        return hasQueueCommand;
+    public @Nullable Command commandOfNewestLevel() {
+        return commandOfNewestLevel;
     }
 
     private int lengthAt(final int at) {
@@ -304,7 +306,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     public void end() {
         isOpen = false;
         mayOnlyRepeat = false;
-        hasQueueCommand = false;
+        commandOfNewestLevel = null;
         watched.clear();
         release();
     }

@@ -91,6 +91,7 @@ public final class Transactions {
             case DISCARD -> (Control) TransactionCommands::discard;
             case WATCH -> new WatchCommand(of(context), context);
             case UNWATCH -> unwatch;
+            case XOWN -> new OwnCommand(context.isInTransaction());
             default -> throw new IllegalArgumentException(command + " does not control a transaction");
         };
     }

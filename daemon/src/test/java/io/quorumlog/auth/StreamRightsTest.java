@@ -111,6 +111,8 @@ class StreamRightsTest {
         M   EXPIREAT S 9999999999
         M   PEXPIREAT S 9999999999999
         M   PERSIST S
+        AM  XOWN own S
+        M   XPROTECT S OFF
         M   DEL own3 S
         M   UNLINK S own3
         """;
@@ -186,7 +188,9 @@ class StreamRightsTest {
                         && line.substring(0, 4).contains(right.name().substring(0, 1));
                 final String sent = request.replaceAll("\\bS\\b", stream);
                 // A follower serves reads and WATCH by itself.
-                if (path != Path.LEADER_CHECKS_FOR_FOLLOWER || command.permission(2) == Permission.APPEND) {
+                final boolean isChecked =
+                        path != Path.LEADER_CHECKS_FOR_FOLLOWER || command.permission(2) == Permission.APPEND;
+                if (isChecked && command != Command.XOWN) {
                     check(isAllowed, stream, sent, client.ask(sent));
                 }
                 client.ask("UNWATCH");

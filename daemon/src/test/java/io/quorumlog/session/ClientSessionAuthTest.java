@@ -110,6 +110,8 @@ class ClientSessionAuthTest {
             Command.XJOBRETRY,
             Command.XJOBTRACK,
             Command.XSETID,
+            Command.XOWN,
+            Command.XPROTECT,
             Command.XCFGSET,
             Command.XGROUP,
             Command.XREADGROUP,

@@ -65,6 +65,7 @@ class TableFloodTest extends QueueFixture {
             case KEY_OF_MESSAGE -> () -> floodRetries(BACKOFF + " ORDERBY k", "FAIL IDS 1 #");
             case WRITER -> this::floodWriters;
             case STREAM_POLICY -> () -> floodStreamSettings("MAXAGE 9900000");
+            case PROTECTION -> this::floodProtectedStreams;
             case TRIM_ACKED -> () -> floodStreamSettings("TRIMACKED 5");
             case DEAD_LETTER_NAME -> () -> floodGroupSettings("POLICY s g# " + BACKOFF + "-letters-of-group-#");
             case ORDER_FIELD -> () -> floodGroupSettings("POLICY s g# " + PATIENT + " ORDERBY k");
@@ -106,6 +107,15 @@ class TableFloodTest extends QueueFixture {
         askEach(streams, "XCFGSET s# " + setting);
         assertWorks("other");
         askEach(streams, "DEL s#");
+        assertOthersWork();
+    }
+
+    private void floodProtectedStreams() {
+        final int streams = FLOOD / 2 - askEach(FLOOD / 2, "XADD s# * f v");
+        askEach(streams, "XPROTECT s# ON");
+        assertWorks("other");
+        assertEquals(0, askEach(streams, "XPROTECT s# OFF"));
+        assertEquals(0, askEach(streams, "DEL s#"));
         assertOthersWork();
     }
 

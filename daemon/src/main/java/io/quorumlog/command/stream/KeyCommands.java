@@ -3,6 +3,7 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
@@ -16,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class KeyCommands {
     private static final byte[] STREAM = "stream".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NONE = "none".getBytes(StandardCharsets.US_ASCII);
-    private static final int KEYS_PER_PART = 128;
+    static final int KEYS_PER_PART = 128;
 
     private KeyCommands() {}
 
@@ -73,16 +74,23 @@ public final class KeyCommands {
 
     /** FLUSHDB and FLUSHALL. */
     public static final class Flush implements Handler {
+        private boolean isForced;
+
         @Override
         public void parse(final ArgumentCursor arguments) {
             if (!arguments.accept(Keyword.ASYNC)) {
                 arguments.accept(Keyword.SYNC);
             }
+            isForced = arguments.accept(Keyword.FORCE);
             arguments.require(!arguments.hasNext(), Errors.SYNTAX);
         }
 
         @Override
         public Result apply(final Request request, final Call call, final Result result) {
+            final CommandError refusal = isForced ? null : Protection.flushError(request.command(), call.streams());
+            if (refusal != null) {
+                return result.error(refusal);
+            }
             return result.ok()
                     .audited(request.command().name())
                     .changed(call.streams().writer().deleteAll());

@@ -141,7 +141,7 @@ public final class PolicyOptions {
         if (error != null) {
             return result.error(error);
         }
-        final CommandError reserved = target == null ? null : Lookups.outcomesError(new UnsafeBuffer(target), streams);
+        final CommandError reserved = target == null ? null : targetError(new UnsafeBuffer(target), streams);
         if (reserved != null) {
             return result.error(reserved);
         }
@@ -154,6 +154,11 @@ public final class PolicyOptions {
         call.wakeReaders(key);
         return result.ok()
                 .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));
+    }
+
+    private static @Nullable CommandError targetError(final UnsafeBuffer name, final Streams streams) {
+        final CommandError isProtected = Protection.targetError(name, streams);
+        return isProtected == null ? Lookups.outcomesError(name, streams) : isProtected;
     }
 
     /** Returns the reply that describes the selected group's policy. */

@@ -1,0 +1,109 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.DiskUse;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.request.Call;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.stream.ProtectedStreams;
+import io.quorumlog.stream.Streams;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses the writes to protected streams. It allocates only if a request names one. Its errors abort a transaction. */
+public final class Protection {
+    /** Even an owner can't add a group or a setting, because the leader would then change the stream without a request. */
+    private static final Set<Command> FOR_OWNERS = EnumSet.of(
+            Command.XADD,
+            Command.XTRIM,
+            Command.XDEL,
+            Command.XSETID,
+            Command.DEL,
+            Command.UNLINK,
+            Command.EXPIRE,
+            Command.PEXPIRE,
+            Command.EXPIREAT,
+            Command.PEXPIREAT,
+            Command.PERSIST);
+
+    /** A name only chooses the advice in an error. It never decides whether a stream is protected. */
+    private static final Pattern LIBRARY_NAME = Pattern.compile("(machine|election):([A-Za-z0-9._-]+):.+");
+
+    private Protection() {}
+
+    /**
+     * Returns the error if a request would write to a protected stream; otherwise null.
+     *
+     * @param owned the streams that its transaction has named with XOWN
+     */
+    public static @Nullable CommandError refusal(
+            final Request request, final Call call, final Set<UnsafeBuffer> owned) {
+        final Command command = request.command();
+        if (command.diskUse() == DiskUse.NONE || command == Command.XOWN || command == Command.XPROTECT) {
+            return null;
+        }
+        final int count = request.argumentCount();
+        final int resumed = call.parts().position();
+        return switch (command.streamNames()) {
+            // FLUSHALL checks for itself. XREADGROUP needs a group, and a protected stream has none.
+            case NONE, ANY_STREAM, AFTER_STREAMS -> null;
+            case FIRST -> refusal(request, 1, 2, call, owned);
+            case AFTER_SUBCOMMAND -> refusal(request, 2, Math.min(3, count), call, owned);
+            // The first part checks all names, so that a refused request deletes nothing. Later parts check only their
+            // own.
+            case ALL ->
+                resumed == 0
+                        ? refusal(request, 1, count, call, owned)
+                        : refusal(request, resumed, Math.min(count, resumed + KeyCommands.KEYS_PER_PART), call, owned);
+        };
+    }
+
+    private static @Nullable CommandError refusal(
+            final Request request, final int from, final int to, final Call call, final Set<UnsafeBuffer> owned) {
+        final ProtectedStreams all = call.streams().writer().protection();
+        for (int at = from; at < to && !all.isEmpty(); at++) {
+            if (all.contains(request.buffer(), request.argumentOffset(at), request.argumentLength(at))) {
+                final byte[] name = request.argumentBytes(at);
+                if (!FOR_OWNERS.contains(request.command()) || !owned.contains(new UnsafeBuffer(name))) {
+                    return CommandError.aborting(
+                            isProtected(name) + ", so only its library may change it; " + remedy(name));
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the error if a setting would send messages to a protected stream; otherwise null. */
+    public static @Nullable CommandError targetError(final UnsafeBuffer target, final Streams streams) {
+        return streams.writer().protection().contains(target, 0, target.capacity())
+                ? CommandError.aborting(isProtected(target.byteArray())
+                        + ", so it can't take dead letters, scheduled messages or outcomes; choose another name")
+                : null;
+    }
+
+    /** Returns the error for FLUSHALL or FLUSHDB if any stream is protected; otherwise null. */
+    static @Nullable CommandError flushError(final Command command, final Streams streams) {
+        if (streams.writer().protection().isEmpty()) {
+            return null;
+        }
+        final byte[] name = streams.writer().protection().first();
+        return CommandError.aborting(isProtected(name) + ", so nothing was deleted; " + remedy(name) + ". " + command
+                + " FORCE deletes all streams, including protected ones");
+    }
+
+    private static String isProtected(final byte[] name) {
+        return "ERR the stream '" + Lookups.text(name) + "' is protected";
+    }
+
+    private static String remedy(final byte[] name) {
+        final Matcher parts = LIBRARY_NAME.matcher(Lookups.text(name));
+        return parts.matches()
+                ? "to delete the whole " + parts.group(1) + " on purpose, use the CLI's command '" + parts.group(1)
+                        + " delete " + parts.group(2) + "'"
+                : "to delete it on purpose, first send XPROTECT key OFF";
+    }
+}
