@@ -1,0 +1,119 @@
+package io.quorumlog.machines;
+
+import static io.quorumlog.machines.Counter.add;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.client.MachineAdmin;
+import io.quorumlog.client.MachineInfo;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.Replica;
+import io.quorumlog.client.ServerErrorException;
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.node.InProcessNode;
+import java.util.List;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** An operator lists, protects and deletes a machine as a whole, and no stream that only has a similar name. */
+@NullMarked
+final class MachineAdminTest {
+    @RegisterExtension
+    static final InProcessNode NODE = new InProcessNode();
+
+    @RegisterExtension
+    final InProcessFixture fixture = new InProcessFixture(NODE);
+
+    private final QuorumLogClient client = NODE.client();
+    private final String notes = "machine:" + fixture.name + ":notes";
+
+    /** Leaves a machine with one snapshot, and no replica. */
+    private void create() {
+        try (Replica<Counter> replica = fixture.open()) {
+            replica.propose(add(5));
+            fixture.awaitFirstSnapshot();
+        }
+    }
+
+    private List<String> streams() {
+        final List<?> names = (List<?>) fixture.call("KEYS", "machine:" + fixture.name + ":*");
+        return names.stream().map(String::valueOf).toList();
+    }
+
+    private void unprotect() {
+        streams().forEach(stream -> fixture.call("XPROTECT", stream, "OFF"));
+    }
+
+    private boolean isProtected(final String stream) {
+        return client.command("PERSIST", stream) instanceof Reply.Failure failure
+                && failure.text().contains("'machine delete " + fixture.name + "'");
+    }
+
+    private List<MachineInfo> listed() {
+        return MachineAdmin.list(client).stream()
+                .filter(machine -> machine.name().equals(fixture.name))
+                .toList();
+    }
+
+    @Test
+    void listShowsTheLogTheSnapshotsAndTheHighestVersion() {
+        create();
+        unprotect();
+        fixture.call("XADD", fixture.log, "*", "quorumlog-machine", 9, "version", 7);
+        fixture.call("XADD", fixture.log, "*", "quorumlog-machine", 1, "version", 6);
+        fixture.call("XADD", fixture.log, "*", "version", 8);
+
+        final MachineInfo machine = listed().getFirst();
+
+        assertEquals(7, machine.version());
+        assertEquals(fixture.length(fixture.log), machine.logMessages());
+        assertEquals(1, machine.snapshots().size());
+        assertTrue(machine.snapshots().getFirst().bytes() > Long.BYTES, machine::toString);
+        assertFalse(machine.isProtected());
+    }
+
+    @Test
+    void streamThatOnlyHasTheNameIsNoMachine() {
+        fixture.call("XADD", fixture.log, "*", "temperature", 20);
+
+        assertEquals(List.of(), listed());
+        assertThrows(NoSuchElementException.class, () -> MachineAdmin.protect(client, fixture.name));
+        assertThrows(NoSuchElementException.class, () -> MachineAdmin.delete(client, fixture.name));
+        assertEquals(1L, fixture.call("DEL", fixture.log));
+    }
+
+    @Test
+    void protectCoversAllStreamsOrNone() {
+        create();
+        unprotect();
+        final List<String> own = streams();
+        fixture.call("XADD", notes, "*", "f", "v");
+        fixture.call("EXPIRE", fixture.snapshots, 3600);
+
+        assertThrows(ServerErrorException.class, () -> MachineAdmin.protect(client, fixture.name));
+        assertFalse(listed().getFirst().isProtected());
+
+        fixture.call("PERSIST", fixture.snapshots);
+        MachineAdmin.protect(client, fixture.name);
+
+        assertEquals(3, own.size());
+        assertEquals(own, streams().stream().filter(this::isProtected).toList());
+        assertTrue(listed().getFirst().isProtected());
+    }
+
+    @Test
+    void deleteRemovesAProtectedMachineAndFreesItsName() {
+        create();
+        MachineAdmin.protect(client, fixture.name);
+        fixture.call("XADD", notes, "*", "f", "v");
+
+        MachineAdmin.delete(client, fixture.name);
+
+        assertEquals(List.of(notes), streams());
+        assertEquals(0L, fixture.open().read(Counter::sum));
+    }
+}
