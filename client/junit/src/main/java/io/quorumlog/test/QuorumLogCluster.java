@@ -53,7 +53,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>In a static field, all tests of the class share the cluster and its log. In an instance field, each test gets a
  * new cluster with an empty log. Nodes that a test has killed are restarted before the next test. Without JUnit, call
- * {@link #start} and {@link #close} yourself.
+ * {@link #start} and {@link #close} yourself. To empty a shared cluster's streams between tests, including those of
+ * state machines and elections, send {@code FLUSHALL FORCE}.
  *
  * <p>Spring tests that inherit a static field also share the cluster across classes, as with {@link #keepRunning},
  * unless they have {@code @DirtiesContext}.
