@@ -49,6 +49,8 @@ enum Feature {
     FAILURE_RECORDS(40),
     /** Plain entries among garbage, with ERASE and both forms of TRIM. See {@link SimCarryingClient} and {@link SimPlainReader}. */
     CARRYING(40),
+    /** XOWN, XPROTECT and writes by mistake. See {@link SimProtectionClient}. */
+    PROTECTION(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
     OPERATOR_MISTAKES(0);
 

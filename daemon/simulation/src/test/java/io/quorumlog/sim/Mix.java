@@ -143,7 +143,8 @@ record Mix(Set<Feature> features) {
                         Feature.RECURRING_MODES,
                         Feature.QUEUES,
                         Feature.WORKERS,
-                        Feature.CARRYING)
+                        Feature.CARRYING,
+                        Feature.PROTECTION)
                 .anyMatch(this::has);
     }
 

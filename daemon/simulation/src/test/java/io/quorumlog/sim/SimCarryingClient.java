@@ -68,7 +68,7 @@ final class SimCarryingClient {
         }
         // The pipelining clients know the content of their own streams.
         if (random.percent(4) && !simulation.has(Feature.PIPELINES)) {
-            producer.change("FLUSHALL");
+            producer.change(simulation.flushAll());
         } else {
             producer.add("garbage", null, Integer.toString(random.below(3)), random.below(PADDING_BYTES));
         }

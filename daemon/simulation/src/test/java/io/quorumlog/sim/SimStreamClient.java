@@ -107,7 +107,7 @@ final class SimStreamClient {
             change(choice < 94 ? "PEXPIRE " + name + " " + random.between(1, 500) : "PERSIST " + name);
         } else if (choice < 100) {
             // The pipelining clients know the content of their own streams.
-            change(choice < 99 || simulation.has(Feature.PIPELINES) ? "DEL " + name : "FLUSHALL");
+            change(choice < 99 || simulation.has(Feature.PIPELINES) ? "DEL " + name : simulation.flushAll());
         } else {
             final String most = Long.toString(random.between(random.percent(10) ? 0 : 8, 24));
             add(name, choice < 140 ? seen.lastId() : null, choice % 20 == 0 ? someId : most, 0);
@@ -187,7 +187,7 @@ final class SimStreamClient {
             successes++;
             if (hasEffect && request.startsWith("X")) {
                 simulation.reached(request.startsWith("XDEL") ? Outcome.MESSAGE_DELETED : Outcome.TRIMMED_BY_MINID);
-            } else if (request.equals("FLUSHALL")) {
+            } else if (request.startsWith("FLUSHALL")) {
                 simulation.reached(Outcome.ALL_STREAMS_DELETED);
             }
         });

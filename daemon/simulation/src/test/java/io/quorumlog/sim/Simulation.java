@@ -80,6 +80,7 @@ final class Simulation {
     private final MembershipLiveness membershipLiveness;
     private final List<SimProducer> producers = new ArrayList<>();
     private final List<SimCarryingClient> carriers = new ArrayList<>();
+    private final List<SimProtectionClient> protectors = new ArrayList<>();
     private final DiskRules diskRules;
     private final StallRule stalls = new StallRule();
     private final PlainTrimRule plainTrims = new PlainTrimRule();
@@ -200,6 +201,9 @@ final class Simulation {
             queue.at(0, new SimPlainReader(this, ++id, random.split())::step);
             carriers.add(new SimCarryingClient(this, ++id, random.split()));
         }
+        if (has(Feature.PROTECTION)) {
+            protectors.add(new SimProtectionClient(this, ++id, random.split()));
+        }
         diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
@@ -245,6 +249,7 @@ final class Simulation {
             sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
             carriers.forEach(client -> queue.at(0, client::step));
+            protectors.forEach(client -> queue.at(0, client::step));
             trackedJobs.forEach(SimTrackedJobs::start);
             faults.start();
             runUntil(plan.durationNs);
@@ -278,6 +283,7 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
+            protectors.forEach(SimProtectionClient::finish);
             ruleClients.forEach(SimRuleClient::finish);
             trackedJobs.forEach(SimTrackedJobs::finish);
             keyClients.forEach(SimKeyClient::checkLiveness);
@@ -329,6 +335,11 @@ final class Simulation {
         while (queue.nowNs() < timeNs) {
             runNext();
         }
+    }
+
+    /** The request that deletes all streams. */
+    String flushAll() {
+        return has(Feature.PROTECTION) ? "FLUSHALL FORCE" : "FLUSHALL";
     }
 
     void pass(final long lengthNs) {

@@ -18,6 +18,7 @@ import static io.quorumlog.sim.Feature.OPERATOR_MISTAKES;
 import static io.quorumlog.sim.Feature.PIPELINES;
 import static io.quorumlog.sim.Feature.PLAIN_ENTRIES;
 import static io.quorumlog.sim.Feature.POLICIES;
+import static io.quorumlog.sim.Feature.PROTECTION;
 import static io.quorumlog.sim.Feature.QUEUES;
 import static io.quorumlog.sim.Feature.RECURRING_MODES;
 import static io.quorumlog.sim.Feature.STREAMS;
@@ -2059,7 +2060,23 @@ enum SourceDefect implements KnownMistake {
             Set.of("FailureRecordsAgree"),
             "stream/queue/Delivery.java",
             "noteIfTimedOut(due.id());",
-            "");
+            ""),
+    TRANSACTION_THAT_IGNORES_PROTECTION(
+            "78",
+            "a transaction without XOWN changes a protected stream",
+            Mix.of(PROTECTION),
+            Set.of("ProtectionHolds"),
+            "transaction/TransactionRun.java",
+            "Protection.refusal(request, context.call(), owned.names())",
+            "null"),
+    PROTECTION_OF_A_STREAM_THAT_EXPIRES(
+            "78",
+            "XPROTECT accepts a stream that the leader will delete",
+            Mix.of(PROTECTION, STREAMS),
+            Set.of("ProtectionHolds"),
+            "command/stream/ProtectCommand.java",
+            "streams.row().expiresAtMs() == 0",
+            "true");
 
     /** What to do about a row that no longer fits the product's code. */
     static final String ADVICE = "Update the row in SourceDefect. Never change the product to make a seeded bug match.";

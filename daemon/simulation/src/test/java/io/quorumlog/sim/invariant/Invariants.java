@@ -44,6 +44,7 @@ public final class Invariants {
     private final KeysNameOneJob keys = new KeysNameOneJob(tables, streams);
     private final RunsFollowTheirMode modes = new RunsFollowTheirMode(tables, streams);
     private final JobsKeepTheirIdentity trackedJobs = new JobsKeepTheirIdentity(tables, streams);
+    private final ProtectionHolds protection = new ProtectionHolds(tables, streams);
     private final HistoriesKeepTheirNewest histories = new HistoriesKeepTheirNewest(tables, streams);
     private final FailureRecordsAgree failureRecords = new FailureRecordsAgree(committed, tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
@@ -114,6 +115,7 @@ public final class Invariants {
             modes,
             trackedJobs,
             histories,
+            protection,
             failureRecords,
             messages,
             runs,
@@ -154,6 +156,10 @@ public final class Invariants {
 
     public RunsFollowTheirMode modes() {
         return modes;
+    }
+
+    public ProtectionHolds protection() {
+        return protection;
     }
 
     public HistoriesKeepTheirNewest histories() {
