@@ -4,6 +4,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,6 @@ final class MachineLog {
     static final int MESSAGE_BYTES = 128 << 10;
 
     private static final int READ_COUNT = 32;
-    private static final int BLOCK_MS = 1000;
 
     /**
      * Which messages the log has. All IDs are {@link StreamId#NONE} if the stream does not exist.
@@ -32,8 +32,13 @@ final class MachineLog {
     /** The result of a read. {@code follows} says whether the messages directly follow the position that was asked for. */
     record Page(List<StreamMessage> messages, Bounds bounds, boolean follows) {
         boolean reachesEnd() {
-            return messages.size() < READ_COUNT;
+            return messages.size() < READ_COUNT || messages.getLast().id().equals(bounds.last());
         }
+    }
+
+    /** Takes the messages of a range. */
+    interface Visitor<E extends Exception> {
+        void visit(StreamId id, MachineMessage message) throws E;
     }
 
     final String stream;
@@ -47,9 +52,13 @@ final class MachineLog {
 
     /** Adds the start message, unless another replica has been faster. */
     void create() {
-        final List<Object> command = new ArrayList<>(List.of("XADD", stream, "IFLAST", StreamId.NONE, "*"));
-        command.addAll(MachineMessage.START);
-        final ReplyError error = ReplyError.of(link.call(command.toArray()));
+        final List<Object> add = new ArrayList<>(List.of("XADD", stream, "IFLAST", StreamId.NONE, "*"));
+        add.addAll(MachineMessage.START);
+        final long endNs = link.deadlineNs();
+        ReplyError error;
+        do {
+            error = link.transaction(List.of(own(), add), endNs);
+        } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
         if (!error.isConflict()) {
             error.check();
         }
@@ -84,9 +93,11 @@ final class MachineLog {
                         .anyMatch(MachineMessage::isStart));
     }
 
-    /** Waits briefly for messages. XREAD hides trims and deletions, so two more commands prove that it has skipped nothing. */
-    Page readAfter(final StreamId id) {
-        final List<Object> read = List.of("XREAD", "COUNT", READ_COUNT, "BLOCK", BLOCK_MS, "STREAMS", stream, id);
+    /** Waits up to this time for messages. XREAD hides trims and deletions, so two more commands prove that it has skipped nothing. */
+    Page readAfter(final StreamId id, final long waitMs) {
+        final List<Object> read = waitMs == 0
+                ? List.of("XREAD", "COUNT", READ_COUNT, "STREAMS", stream, id)
+                : List.of("XREAD", "COUNT", READ_COUNT, "BLOCK", waitMs, "STREAMS", stream, id);
         final List<Reply> replies = link.pipeline(List.of(read, require(id), info()));
         final List<Reply> streams = StreamReplies.list(replies.get(0));
         final boolean hasPosition = exists(id, replies.get(1));
@@ -95,6 +106,30 @@ final class MachineLog {
                 ? List.of()
                 : StreamMessage.parseAll(StreamReplies.list(streams.get(0)).get(1));
         return new Page(messages, bounds, hasPosition && !bounds.deleted().isAfter(id));
+    }
+
+    /** Visits the messages after one ID, up to and including another. It throws an {@link UnavailableException} if one is missing. */
+    <E extends Exception> void forEach(final StreamId after, final StreamId through, final Visitor<E> visitor)
+            throws E {
+        StreamId position = after;
+        while (through.isAfter(position)) {
+            final Page page = readAfter(position, 0);
+            if (!page.follows() || page.messages().isEmpty()) {
+                throw new UnavailableException(stream + " lacks messages after " + position);
+            }
+            for (final StreamMessage message : page.messages()) {
+                position = message.id();
+                if (!position.isAfter(through)) {
+                    visitor.visit(position, MachineMessage.parse(message));
+                }
+            }
+        }
+    }
+
+    Optional<MachineMessage> message(final StreamId id) {
+        return StreamMessage.parseAll(link.call("XRANGE", stream, id, id)).stream()
+                .findFirst()
+                .map(MachineMessage::parse);
     }
 
     boolean contains(final StreamId id) {
@@ -110,6 +145,13 @@ final class MachineLog {
         return true;
     }
 
+    /** Lets a transaction write to the log and to these streams of its machine, which are then protected if the log is. */
+    List<Object> own(final String... others) {
+        final List<Object> own = new ArrayList<>(List.of("XOWN", stream));
+        own.addAll(List.of(others));
+        return own;
+    }
+
     List<Object> require(final StreamId id) {
         return List.of("XREQUIRE", stream, id);
     }
@@ -119,13 +161,21 @@ final class MachineLog {
      * history.
      */
     ReplyError add(final List<Object> fields, final StreamId applied, final @Nullable Lease lease) {
+        final List<Object> add = addCommand(fields);
+        return link.transaction(
+                lease == null
+                        ? List.of(own(), require(applied), add)
+                        : List.of(own(), lease.fence(), require(applied), add));
+    }
+
+    List<Object> addCommand(final List<Object> fields) {
         final List<Object> add = new ArrayList<>(List.of("XADD", stream, "*"));
         add.addAll(fields);
-        return link.transaction(
-                lease == null ? List.of(require(applied), add) : List.of(lease.fence(), require(applied), add));
+        return add;
     }
 
     void trimBefore(final StreamId id) {
-        ReplyError.of(link.callInBackground("XTRIM", stream, "MINID", id)).check();
+        link.transactionInBackground(List.of(own(), List.of("XTRIM", stream, "MINID", id)))
+                .check();
     }
 }

@@ -13,6 +13,7 @@ final class ProposalSender {
     private final ReplicaState<?> state;
     private final Proposals proposals;
     private final String replicaId;
+    private final int version;
 
     /** It shrinks only if the nodes have a low max-entry-bytes. */
     private int maxBatchBytes = MachineLog.MESSAGE_BYTES;
@@ -22,18 +23,21 @@ final class ProposalSender {
             final MachineLog log,
             final ReplicaState<?> state,
             final Proposals proposals,
-            final String replicaId) {
+            final String replicaId,
+            final int version) {
         this.link = link;
         this.log = log;
         this.state = state;
         this.proposals = proposals;
         this.replicaId = replicaId;
+        this.version = version;
     }
 
     void run() throws InterruptedException {
         while (proposals.awaitUnsent()) {
             // Proposals stay unsent during the search, so that those that time out in an outage are safe to repeat.
-            if (link.awaitLeader()) {
+            // The same holds while the replica waits for a verdict, because it could not apply them.
+            if (state.mayPropose() && link.awaitLeader()) {
                 proposals.takeBatch(maxBatchBytes).ifPresent(this::send);
             } else {
                 StreamLink.pause(PAUSE_MS);
@@ -51,7 +55,7 @@ final class ProposalSender {
         }
         final MachinePosition base = state.position();
         final MachineMessage.Commands message =
-                new MachineMessage.Commands(replicaId, batch.number(), base, batch.commands());
+                new MachineMessage.Commands(replicaId, batch.number(), version, base, batch.commands());
         final ReplyError error = attempt(message, lease);
         if (error.isUncertain()) {
             repeat(message, lease);
@@ -77,7 +81,7 @@ final class ProposalSender {
     }
 
     private ReplyError attempt(final MachineMessage.Commands message, final @Nullable Lease lease) {
-        final ReplyError error = log.add(message.fields(), message.base().id(), lease);
+        final ReplyError error = log.add(message.fields(), message.digest().id(), lease);
         if (lease != null) {
             lease.onReply(error);
         }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,14 @@ final class Proposals {
     /** Commands that are sent together. They all have the same lease. */
     record Batch(
             long number, List<byte[]> commands, @Nullable Lease lease) {}
+
+    /**
+     * How a batch has ended.
+     *
+     * @param results those of the commands that were applied
+     * @param refusals the other commands, by their places in the batch
+     */
+    record Outcome(long number, List<byte @Nullable []> results, Map<Integer, CommandFailedException> refusals) {}
 
     private final Duration timeout;
     private final InflightRoom room;
@@ -164,10 +173,17 @@ final class Proposals {
         notifyAll();
     }
 
-    void complete(final long number, final List<byte @Nullable []> results) {
-        final List<Proposal> batch = end(number);
+    void complete(final Outcome outcome) {
+        final List<Proposal> batch = end(outcome.number());
+        final Iterator<byte @Nullable []> results = outcome.results().iterator();
         for (int i = 0; i < batch.size(); i++) {
-            batch.get(i).result.complete(results.get(i));
+            final CommandFailedException refusal =
+                    outcome.refusals().isEmpty() ? null : outcome.refusals().get(i);
+            if (refusal == null) {
+                batch.get(i).result.complete(results.next());
+            } else {
+                batch.get(i).result.completeExceptionally(refusal);
+            }
         }
     }
 
@@ -250,13 +266,18 @@ final class Proposals {
         }
     }
 
+    /** Fails the pending proposals, and returns their number. */
+    int giveUpAll(final String reason) {
+        return giveUp(proposal -> true, reason);
+    }
+
     /** Refuses further proposals, fails the pending ones, and returns their number. */
     int close(final String reason) {
         synchronized (this) {
             isClosed = true;
             notifyAll();
         }
-        final int failed = giveUp(proposal -> true, reason);
+        final int failed = giveUpAll(reason);
         // That frees all room, so that no caller keeps waiting for it.
         onCaughtUp(Long.MAX_VALUE);
         return failed;

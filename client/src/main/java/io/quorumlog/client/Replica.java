@@ -4,11 +4,16 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.quorumlog.client.internal.Deadlines;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A replica <em>stops</em> if {@code apply} throws, if access is denied, or if the machine's history is lost. It then logs an error,
+ * <p>A replica <em>stops</em> if {@code apply} throws an {@link Error}, if access is denied, or if the machine's history is lost. It then logs an error,
  * {@link #ended} fails, and reads and proposals throw an {@link IllegalStateException}.
  *
  * <p>The callbacks of its futures run on the library's threads, where {@link #propose}, {@link #read} and {@code join} throw an
@@ -37,21 +42,42 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
 
     private final StreamLink link;
     private final MachineLog log;
-    private final SnapshotStore snapshots;
-    private final SnapshotSaver saver;
-    private final ResultComparison comparison;
     private final Proposals proposals;
     private final ReplicaState<M> state;
+    private final SnapshotSaver saver;
+    private final SnapshotSchedule schedule;
+    private final LogFollower<M> follower;
+    private final ProposalSender sender;
+    private final LogContact contact = new LogContact();
+    private final ReentrantLock explicitSnapshot = new ReentrantLock();
 
-    private Replica(final QuorumLogClient client, final String name, final Supplier<M> factory) {
-        final String prefix = "machine:" + StreamLink.checkedName(name) + ":";
-        link = new StreamLink(client);
-        log = new MachineLog(link, prefix);
-        snapshots = new SnapshotStore(link, log, prefix);
-        saver = new SnapshotSaver(log.stream, snapshots, factory);
-        comparison = new ResultComparison(log.stream);
+    private Replica(
+            final StreamLink link,
+            final String name,
+            final Supplier<M> factory,
+            final int version,
+            final boolean isReplay) {
+        this.link = link;
+        log = new MachineLog(link, prefix(name));
+        final SnapshotStore snapshots = new SnapshotStore(link, log, prefix(name));
+        // Snapshots without a log are what is left of a machine, and an empty one must not silently take its place.
+        if (log.bounds().last().equals(StreamId.NONE) && snapshots.newestFirst().isEmpty()) {
+            log.create();
+        }
+        final StreamId replayEnd = isReplay ? log.bounds().last() : StreamId.NONE;
+        final String id = UUID.randomUUID().toString();
+        final StateLoader<M> loader = new StateLoader<>(log, snapshots, factory, replayEnd);
         proposals = new Proposals(link.timeout());
-        state = new ReplicaState<>(log.stream, this::onStop);
+        state = new ReplicaState<>(name, log.stream, this::onStop);
+        saver = new SnapshotSaver(state, log, snapshots, loader, factory);
+        schedule = new SnapshotSchedule(state, log, snapshots, saver, id);
+        follower = new LogFollower<>(
+                log, state, new Applier<>(id, version, replayEnd), proposals, loader, schedule, contact);
+        sender = new ProposalSender(link, log, state, proposals, id, version);
+    }
+
+    private static String prefix(final String name) {
+        return "machine:" + name + ":";
     }
 
     /**
@@ -61,53 +87,91 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
      * @param factory returns a new, empty state on each call, which shares nothing with the others
      * @throws UnavailableException if the cluster does not answer within the client's timeout at first, or the thread is interrupted
      * @throws AccessException if the user may not read the machine, or may not create it
-     * @throws IllegalStateException if the replica stops before it has caught up
+     * @throws IllegalStateException if no snapshot can be restored, if the heap can't hold the state twice, or if the replica stops before
+     *     it has caught up
      */
     public static <M extends StateMachine> Replica<M> open(
             final QuorumLogClient client, final String name, final Supplier<M> factory) {
+        return open(client, name, factory, false);
+    }
+
+    /**
+     * Does the same as {@link #open}, but starts as early as the log allows: with an empty state, or else with the oldest snapshot. Use it
+     * if the snapshots are wrong or can't be restored, and call {@link #snapshot} once you have seen that the state is right.
+     */
+    public static <M extends StateMachine> Replica<M> replay(
+            final QuorumLogClient client, final String name, final Supplier<M> factory) {
+        return open(client, name, factory, true);
+    }
+
+    private static <M extends StateMachine> Replica<M> open(
+            final QuorumLogClient client, final String name, final Supplier<M> factory, final boolean isReplay) {
         LibraryThread.checkMayWaitFor(LibraryThread.SHARED_OWNER);
-        checkFactory(factory);
-        final Replica<M> replica = new Replica<>(client, name, factory);
+        StreamLink.checkedName(name);
+        final int version = checkedVersion(factory);
+        final HeapCheck heap = HeapCheck.beforeLoading();
+        final StreamLink link = new StreamLink(client);
         try {
-            replica.start(factory);
+            final Replica<M> replica = new Replica<>(link, name, factory, version, isReplay);
+            replica.start(heap);
             return replica;
         } catch (Throwable e) {
-            replica.state.close();
+            link.close();
             throw e;
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // Two empty states may be equal.
-    private static void checkFactory(final Supplier<? extends StateMachine> factory) {
+    private static int checkedVersion(final Supplier<? extends StateMachine> factory) {
         final StateMachine first = Objects.requireNonNull(factory.get(), "the factory has returned null");
         if (first == factory.get()) {
             throw new IllegalArgumentException("the factory must return a new instance on each call");
         }
+        if (first.version() < 0) {
+            throw new IllegalArgumentException(
+                    "version() has returned " + first.version() + ", but must not be negative");
+        }
+        return first.version();
     }
 
-    private void start(final Supplier<M> factory) {
-        // Snapshots without a log are what is left of a machine, and an empty one must not silently take its place.
-        if (log.bounds().last().equals(StreamId.NONE) && snapshots.newestFirst().isEmpty()) {
-            log.create();
+    private void start(final HeapCheck heap) {
+        try {
+            state.startThread("apply", follower::run);
+            heap.afterLoading(log.stream, state.awaitOpen());
+            state.startThread("propose", sender::run);
+            state.startThread("timeouts", proposals::enforceTimeouts);
+            state.startThread("snapshot", saver::run);
+        } catch (Throwable e) {
+            state.close();
+            throw e;
         }
-        final StreamId last = log.bounds().last();
-        final String id = UUID.randomUUID().toString();
-        final LogFollower.Snapshots<M> parts = new LogFollower.Snapshots<>(
-                new StateLoader<>(log, snapshots, factory), new SnapshotSchedule(log, snapshots, saver, id), saver);
-        state.startThread("apply", new LogFollower<>(log, state, proposals, parts, comparison, id)::run);
-        state.startThread("propose", new ProposalSender(link, log, state, proposals, id)::run);
-        state.startThread("timeouts", proposals::enforceTimeouts);
-        state.query(last, System.nanoTime() + Deadlines.NEVER_NS, machine -> true);
+    }
+
+    /**
+     * Makes all replicas skip a failed command whose proposer has died before it could refuse it. Do not refuse a command that another
+     * version has applied, because its replicas would diverge.
+     *
+     * @param command the {@link ReplicaHealth#failedCommand} of a replica that waits
+     * @throws IllegalArgumentException if the machine has no such command
+     * @throws IllegalStateException if the log shows that a replica has applied the command
+     */
+    public static void refuse(final QuorumLogClient client, final String name, final String command) {
+        final String prefix = prefix(StreamLink.checkedName(name));
+        final CommandId id = CommandId.parse(command);
+        try (StreamLink link = new StreamLink(client)) {
+            new OperatorRefusal(new MachineLog(link, prefix), id).write(link.deadlineNs());
+        }
     }
 
     /**
      * Has all replicas apply a command, and returns this replica's result. It continues through failovers and lost replies.
      *
+     * @throws CommandFailedException if {@code apply} has thrown; the command has left no trace
      * @throws UncertainException if the timeout passes or the thread is interrupted; the command is applied at most once
      * @throws QuorumLogException of any other class if the command is never applied
      */
     public byte @Nullable [] propose(final byte[] command) {
-        return await(command, null);
+        return proposeAndWait(command, null);
     }
 
     /**
@@ -116,14 +180,15 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
      * @throws LeaseLostException if the lease is lost; the command is never applied
      */
     public byte @Nullable [] propose(final byte[] command, final Lease lease) {
-        return await(command, Objects.requireNonNull(lease, "lease"));
+        return proposeAndWait(command, Objects.requireNonNull(lease, "lease"));
     }
 
     /**
      * Does the same as {@link #propose(byte[])} without waiting. A replica's proposals keep their order. Canceling the future does not
      * withdraw the command.
      *
-     * @throws UnavailableException if 16 MiB of proposals stay pending for the whole timeout; a callback does not wait for them
+     * @throws UnavailableException if 16 MiB of proposals stay pending for the whole timeout, for which a callback does not wait, or if the
+     *     replica has diverged
      */
     public CompletableFuture<byte @Nullable []> proposeAsync(final byte[] command) {
         return submit(command, null);
@@ -134,7 +199,7 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
         return submit(command, Objects.requireNonNull(lease, "lease"));
     }
 
-    private byte @Nullable [] await(final byte[] command, final @Nullable Lease lease) {
+    private byte @Nullable [] proposeAndWait(final byte[] command, final @Nullable Lease lease) {
         checkMayPropose(command);
         LibraryThread.checkMayWaitFor(LibraryThread.SHARED_OWNER);
         if (lease != null && lease.isLost()) {
@@ -163,6 +228,7 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
             throw new IllegalStateException("a state machine or a query must not propose");
         }
         state.checkRunning();
+        state.checkNotDiverged();
         if (command.length > QuorumLogClient.MAX_PAYLOAD_BYTES) {
             throw new TooBigException("a command of " + command.length + " bytes exceeds every node's limit");
         }
@@ -172,14 +238,11 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
      * Runs a query on a state that includes every command that was acknowledged before this call, so the read is linearizable. The query
      * must not change the state, or return a part of it that can change.
      *
-     * @throws UnavailableException if the cluster does not answer, or the replica does not catch up, within the timeout
+     * @throws UnavailableException if the cluster does not answer, or the replica does not catch up, within the timeout, or if it has
+     *     diverged
      */
     public <T extends @Nullable Object> T read(final Function<? super M, T> query) {
-        if (state.isInsideMachine()) {
-            throw new IllegalStateException("a state machine or a query must not call read");
-        }
-        LibraryThread.checkMayWaitFor(LibraryThread.SHARED_OWNER);
-        state.checkRunning();
+        checkMayWait("read");
         final long endNs = link.deadlineNs();
         final StreamId applied = state.position().id();
         final StreamId last = log.bounds().last();
@@ -193,18 +256,81 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
      * Runs a query without contacting a node. The state can be stale without a bound, but it includes every result that this replica has
      * returned.
      *
-     * @throws UnavailableException if the replica saves or loads a snapshot for the whole timeout
+     * @throws UnavailableException if the replica rebuilds its state or waits for an acceptance for the whole timeout, or if it has diverged
      */
     public <T extends @Nullable Object> T readLocal(final Function<? super M, T> query) {
         return state.query(StreamId.NONE, link.deadlineNs(), query);
     }
 
     /**
-     * Returns whether this replica has found, since it was opened, that its results differ from those of a replica that has proposed a
-     * command. Either of the two can be wrong. Report this in a health check.
+     * Waits until the state meets a condition, and runs a query on that same state. It tests at once, and again after changes, so it can
+     * miss a state that lasts only briefly. It is as fresh as {@link #readLocal}, and throws as that does.
+     *
+     * @return nothing at the timeout, or if the query returns null
      */
+    public <T> Optional<T> await(
+            final Predicate<? super M> condition,
+            final Function<? super M, ? extends @Nullable T> query,
+            final Duration timeout) {
+        checkMayWait("await");
+        final long endNs = Deadlines.after(timeout);
+        while (true) {
+            final long changes = state.changes();
+            final Match<T> match = readLocal(
+                    machine -> condition.test(machine) ? new Match<T>(ReplicaState.ask(machine, query)) : null);
+            if (match != null) {
+                return Optional.ofNullable(match.result());
+            }
+            if (endNs - System.nanoTime() <= 0 || !state.awaitChange(changes, endNs)) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    private record Match<T>(@Nullable T result) {}
+
+    private void checkMayWait(final String method) {
+        if (state.isInsideMachine()) {
+            throw new IllegalStateException("a state machine or a query must not call " + method);
+        }
+        LibraryThread.checkMayWaitFor(LibraryThread.SHARED_OWNER);
+        state.checkRunning();
+    }
+
+    /**
+     * Makes this replica's state that of all replicas: it saves a snapshot without comparing results, and all replicas load it. Call it on
+     * the replica that is right after a mismatch, or after a release that changes results on purpose. It works on a replica that has
+     * diverged, whose queries wait while it writes the snapshot. It trims nothing.
+     *
+     * @throws UnavailableException if the snapshot can't begin within the timeout, as in an outage, or while a failed command has no verdict
+     * @throws UncertainException if the thread is interrupted, or the cluster fails afterward; the snapshot may still be stored
+     * @throws IllegalStateException if the snapshot can't be written or restored
+     */
+    public void snapshot() {
+        checkMayWait("snapshot");
+        explicitSnapshot.lock();
+        try {
+            while (!schedule.saveExplicit(Deadlines.after(link.timeout().plusMillis(LogFollower.LONGEST_WAIT_MS)))) {
+                state.checkRunning();
+            }
+        } finally {
+            explicitSnapshot.unlock();
+        }
+        final StreamId adoption = log.bounds().last();
+        state.awaitUntil(() -> !adoption.isAfter(state.position().id()), link.deadlineNs());
+    }
+
+    /** Returns at once, and contacts no node. */
+    public ReplicaHealth health() {
+        final List<String> problems = new ArrayList<>(contact.problems(state.toString()));
+        saver.problem().ifPresent(problems::add);
+        schedule.problem().ifPresent(problems::add);
+        return state.health(problems);
+    }
+
+    /** Returns whether this replica knows that the results of two replicas differ. That lasts until a replica calls {@link #snapshot}. */
     public boolean hasDiverged() {
-        return comparison.hasMismatch();
+        return state.view().hasMismatch();
     }
 
     /** Returns a future that completes when the replica is closed, and fails with the cause if it stops. */

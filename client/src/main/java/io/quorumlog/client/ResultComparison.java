@@ -1,55 +1,84 @@
 package io.quorumlog.client;
 
-import static java.lang.System.Logger.Level.ERROR;
-
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Compares a replica's results with those of the replicas whose batches it applies. Only {@link #hasMismatch} is thread-safe. */
+/**
+ * Compares the digests of one state with those that other replicas have put into the log. It is not thread-safe.
+ *
+ * <p>A digest is <em>binding</em> if its sender had applied the previous binding one, and so agrees with it. Any other digest may come from a
+ * replica that is about to find out that it has diverged, so it must not silence the others.
+ */
 @NullMarked
 final class ResultComparison {
-    /** A batch whose base is more messages back is not compared. */
+    /** A digest from more messages back is not compared. */
     private static final int MAX_DIGESTS = 4096;
 
-    private static final int MAX_REPORTED = 1000;
+    /** @param own this state's digest where the other one differs */
+    record Mismatch(MachinePosition own, boolean isBinding) {}
 
-    private final String stream;
     private final Map<StreamId, Long> digests = new LinkedHashMap<>();
-    private final Set<String> reported = new HashSet<>();
-    private volatile boolean hasMismatch;
+    private final StreamId origin;
 
-    ResultComparison(final String stream) {
-        this.stream = stream;
+    /** The last message with a binding digest, or the last mark, so that it does not matter from which snapshot a replica has started. */
+    private StreamId lastBinding;
+
+    /** After an explicit snapshot, the senders of earlier digests still had their own states. It is null until the adoption. */
+    private @Nullable StreamId comparesFrom;
+
+    /** The position of a differing digest that was not binding, until a binding one covers it. */
+    private @Nullable StreamId undecided;
+
+    ResultComparison(final MachinePosition start, final boolean isExplicit) {
+        origin = start.id();
+        lastBinding = origin;
+        comparesFrom = isExplicit ? null : origin;
+        remember(start, origin);
     }
 
-    boolean hasMismatch() {
-        return hasMismatch;
-    }
-
-    void remember(final MachinePosition position) {
+    /** Takes the position after each message, and the last mark that has counted. */
+    void remember(final MachinePosition position, final StreamId mark) {
+        if (mark.isAfter(lastBinding)) {
+            lastBinding = mark;
+        }
         digests.put(position.id(), position.digest());
         if (digests.size() > MAX_DIGESTS) {
             digests.remove(digests.keySet().iterator().next());
         }
     }
 
-    /** Logs a mismatch once for each other replica, because all its later digests differ too. */
-    void compare(final MachineMessage.Commands batch) {
-        final Long own = digests.get(batch.base().id());
-        if (own == null || own == batch.base().digest()) {
-            return;
+    /** Takes each message before it is applied. */
+    Optional<Mismatch> compare(final StreamId id, final MachineMessage message) {
+        if (message instanceof MachineMessage.Adoption(StreamId mark) && mark.equals(origin)) {
+            comparesFrom = id;
+            lastBinding = id;
         }
-        hasMismatch = true;
-        if (reported.size() < MAX_REPORTED && reported.add(batch.from())) {
-            StreamLink.LOG.log(
-                    ERROR,
-                    "the replicas of " + stream + " have diverged: up to message "
-                            + batch.base().id()
-                            + ", apply has returned other results here than in replica " + batch.from()
-                            + "; either can be wrong, so before you restart one, see 'Make all replicas equal again' in the manual");
+        final MachinePosition other = message.digest();
+        if (other == null || comparesFrom == null || comparesFrom.isAfter(other.id())) {
+            return Optional.empty();
         }
+        final boolean isBinding = !lastBinding.isAfter(other.id());
+        if (isBinding) {
+            lastBinding = id;
+            if (undecided != null && !undecided.isAfter(other.id())) {
+                undecided = null;
+            }
+        }
+        final Long own = digests.get(other.id());
+        if (own == null || own == other.digest()) {
+            return Optional.empty();
+        }
+        if (!isBinding) {
+            undecided = other.id();
+        }
+        return Optional.of(new Mismatch(new MachinePosition(other.id(), own), isBinding));
+    }
+
+    /** Returns whether the log needs another digest to decide which replicas go on answering. */
+    boolean isUndecided() {
+        return undecided != null;
     }
 }

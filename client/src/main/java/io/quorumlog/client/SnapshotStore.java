@@ -1,11 +1,13 @@
 package io.quorumlog.client;
 
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A machine's stored snapshots: a stream of chunks for each, and an index of the complete ones. Thread-safe. */
 @NullMarked
@@ -19,24 +21,49 @@ final class SnapshotStore {
     private static final int CHUNKS_PER_READ = 8;
 
     /**
-     * An entry of the index.
+     * What the index says about a snapshot's state.
      *
      * @param mark the last message that the snapshot includes
      * @param start the start message of its log
+     * @param version that of the code which has saved it
+     * @param isExplicit whether all replicas must load it
+     */
+    record Label(StreamId mark, StreamId start, int version, long ticks, boolean isExplicit) {}
+
+    /**
+     * An entry of the index.
+     *
      * @param crc the CRC-32C of its bytes
      */
-    record Snapshot(StreamId mark, StreamId start, long chunks, long bytes, long crc) {
+    record Snapshot(Label label, long chunks, long bytes, long crc) {
         private static Snapshot parse(final StreamMessage entry) {
-            return new Snapshot(
+            final Label label = new Label(
                     entry.id(),
                     entry.idIn("start"),
-                    entry.number("chunks"),
-                    entry.number("bytes"),
-                    entry.number("crc"));
+                    (int) entry.numberOrZero("version"),
+                    entry.numberOrZero("ticks"),
+                    entry.numberOrZero("explicit") != 0);
+            return new Snapshot(label, entry.number("chunks"), entry.number("bytes"), entry.number("crc"));
         }
 
         private List<Object> fields() {
-            return List.of(MachineMessage.FORMAT, 1, "start", start, "chunks", chunks, "bytes", bytes, "crc", crc);
+            final List<Object> fields = new ArrayList<>(List.of(MachineMessage.FORMAT, 1, "start", start()));
+            fields.addAll(List.of("chunks", chunks, "bytes", bytes, "crc", crc));
+            fields.addAll(
+                    List.of("version", label.version(), "ticks", label.ticks(), "explicit", isExplicit() ? 1 : 0));
+            return fields;
+        }
+
+        StreamId mark() {
+            return label.mark();
+        }
+
+        StreamId start() {
+            return label.start();
+        }
+
+        boolean isExplicit() {
+            return label.isExplicit();
         }
     }
 
@@ -73,28 +100,72 @@ final class SnapshotStore {
                 "XRANGE", chunkStream(snapshot.mark()), chunkId(number), "+", "COUNT", CHUNKS_PER_READ));
     }
 
-    /** Stores a snapshot, unless a newer one overtakes it. */
-    void publish(final InputStream content, final StreamId mark, final StreamId start) throws IOException {
+    /** Returns the highest mark that the index has ever had, which a new snapshot must exceed. */
+    StreamId lastMark() {
+        final Reply reply = link.call("XINFO", "STREAM", index);
+        return ReplyError.of(reply).lacksStream()
+                ? StreamId.NONE
+                : StreamReplies.id(StreamReplies.member(StreamReplies.map(reply), "last-generated-id"));
+    }
+
+    /**
+     * Stores a snapshot, and returns true, unless another one has overtaken it.
+     *
+     * @param previous the {@link #lastMark} that the snapshot must directly follow, if any
+     */
+    boolean publish(final SnapshotFile file, final @Nullable StreamId previous) throws IOException {
+        final StreamId mark = file.label.mark();
         final String chunks = chunkStream(mark);
+        // An earlier attempt may have left chunks with other bytes.
+        delete(chunks).check();
         final Snapshot snapshot;
         try {
-            snapshot = upload(content, mark, start);
+            snapshot = upload(file.content(), file.label);
         } catch (IOException | RuntimeException e) {
-            // The chunks may be what has filled the disk. If the deletion fails too, they expire.
+            // The chunks may be what has filled the disk, which then takes no transaction. If this fails too, they
+            // expire.
+            link.call("XPROTECT", chunks, "OFF");
             link.call("DEL", chunks);
             throw e;
         }
-        final List<Object> addToIndex = new ArrayList<>(List.of("XADD", index, mark));
-        addToIndex.addAll(snapshot.fields());
-        runOnce(List.of(
-                addToIndex,
-                log.require(mark),
-                List.of("XREQUIRE", chunks, chunkId(1), chunkId(snapshot.chunks())),
-                List.of("PERSIST", chunks)));
+        final ReplyError error = link.transactionInBackground(publication(snapshot, previous));
+        // After a lost reply, the repeat is refused although the snapshot is stored.
+        if (!error.exists() || newestFirst().contains(snapshot)) {
+            return true;
+        }
+        if (!error.isIdTooLow() && (previous == null || lastMark().equals(previous))) {
+            throw error.toException();
+        }
+        delete(chunks).check();
+        return false;
     }
 
-    private Snapshot upload(final InputStream content, final StreamId mark, final StreamId start) throws IOException {
-        final String stream = chunkStream(mark);
+    private List<List<Object>> publication(final Snapshot snapshot, final @Nullable StreamId previous) {
+        final String chunks = chunkStream(snapshot.mark());
+        final List<Object> addToIndex = new ArrayList<>(List.of("XADD", index));
+        if (previous != null) {
+            addToIndex.addAll(List.of("IFLAST", previous));
+        }
+        addToIndex.add(snapshot.mark());
+        addToIndex.addAll(snapshot.fields());
+        final List<List<Object>> commands = new ArrayList<>();
+        commands.add(log.own(index, chunks));
+        commands.add(addToIndex);
+        commands.add(log.require(snapshot.mark()));
+        commands.add(List.of("XREQUIRE", chunks, chunkId(1), chunkId(snapshot.chunks())));
+        commands.add(List.of("PERSIST", chunks));
+        if (snapshot.isExplicit()) {
+            commands.add(log.addCommand(new MachineMessage.Adoption(snapshot.mark()).fields()));
+        }
+        return commands;
+    }
+
+    private ReplyError delete(final String chunks) {
+        return link.transactionInBackground(List.of(log.own(chunks), List.of("DEL", chunks)));
+    }
+
+    private Snapshot upload(final InputStream content, final Label label) throws IOException {
+        final String stream = chunkStream(label.mark());
         final CRC32C crc = new CRC32C();
         long chunks = 0;
         long bytes = 0;
@@ -105,15 +176,16 @@ final class SnapshotStore {
             crc.update(chunk);
             // Requiring the first chunk keeps an upload from continuing after its stream has expired.
             runOnce(List.of(
+                    log.own(stream),
                     chunks == 1 ? List.of("XREQUIRE", stream) : List.of("XREQUIRE", stream, chunkId(1)),
                     List.of("XADD", stream, chunkId(chunks), "data", chunk),
                     List.of("EXPIRE", stream, UPLOAD_EXPIRY_SECONDS)));
             chunk = content.readNBytes(MachineLog.MESSAGE_BYTES);
         }
-        return new Snapshot(mark, start, chunks, bytes, crc.getValue());
+        return new Snapshot(label, chunks, bytes, crc.getValue());
     }
 
-    /** The transaction's XADD has an explicit ID, which refuses a repeat, and also a snapshot that is no longer the newest. */
+    /** The transaction's XADD has an explicit ID, which refuses a repeat. */
     private void runOnce(final List<List<Object>> commands) {
         final ReplyError error = link.transactionInBackground(commands);
         if (!error.isIdTooLow()) {
@@ -121,17 +193,31 @@ final class SnapshotStore {
         }
     }
 
-    /** Deletes all but the two newest snapshots, and the log before the older of those. */
-    void trim() {
+    /** Deletes the log before the snapshot from which a check has started, if any, and all other snapshots but the two newest. */
+    void trim(final StreamId checked) {
         final List<Snapshot> all = newestFirst();
-        if (all.size() < KEPT) {
-            return;
+        deleteOldExcept(all, checked);
+        if (all.stream().anyMatch(snapshot -> snapshot.mark().equals(checked))) {
+            log.trimBefore(checked);
         }
-        for (final Snapshot old : all.subList(KEPT, all.size())) {
-            // The index entry goes last, so that the next trim finishes an interrupted one.
-            ReplyError.of(link.callInBackground("DEL", chunkStream(old.mark()))).check();
-            ReplyError.of(link.callInBackground("XDEL", index, old.mark())).check();
+    }
+
+    /** Deletes the snapshots between the two newest and the oldest, which the log starts with. */
+    void thinOut() {
+        final List<Snapshot> all = newestFirst();
+        if (!all.isEmpty()) {
+            deleteOldExcept(all, all.getLast().mark());
         }
-        log.trimBefore(all.get(KEPT - 1).mark());
+    }
+
+    private void deleteOldExcept(final List<Snapshot> newestFirst, final StreamId kept) {
+        for (final Snapshot old : newestFirst.stream().skip(KEPT).toList()) {
+            if (!old.mark().equals(kept)) {
+                // The index entry goes last, so that the next trim finishes an interrupted one.
+                delete(chunkStream(old.mark())).check();
+                link.transactionInBackground(List.of(log.own(index), List.of("XDEL", index, old.mark())))
+                        .check();
+            }
+        }
     }
 }

@@ -26,10 +26,15 @@ record StreamMessage(StreamId id, Map<String, Reply> fields) {
      * @throws IllegalStateException if the format's version is not 1
      */
     boolean hasFormat(final String marker) {
+        return hasFormat(marker, List.of("1"));
+    }
+
+    /** Does the same for a format with several versions. */
+    boolean hasFormat(final String marker, final List<String> versions) {
         if (!fields.containsKey(marker)) {
             return false;
         }
-        if (!text(marker).equals("1")) {
+        if (!versions.contains(text(marker))) {
             throw new IllegalStateException("message " + id + " has version " + text(marker) + " of the format "
                     + marker + ", which needs a newer quorumlog-client");
         }
@@ -50,6 +55,11 @@ record StreamMessage(StreamId id, Map<String, Reply> fields) {
 
     long number(final String field) {
         return parsed(field, Long::parseLong);
+    }
+
+    /** Reads a field that was added to a format, so that older messages lack it. */
+    long numberOrZero(final String field) {
+        return fields.containsKey(field) ? number(field) : 0;
     }
 
     StreamId idIn(final String field) {

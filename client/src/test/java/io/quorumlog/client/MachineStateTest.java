@@ -48,22 +48,23 @@ final class MachineStateTest {
     }
 
     private final MachineState<Count> state = new MachineState<>(new Count(), id(1));
+    private final Verdicts verdicts = new Verdicts(id(1));
 
     private static StreamId id(final long ms) {
         return new StreamId(ms, 0);
     }
 
     private static MachineMessage batch(final String from, final long number) {
-        return new MachineMessage.Commands(from, number, MachinePosition.NONE, List.of(new byte[0], new byte[0]));
+        return new MachineMessage.Commands(from, number, 0, MachinePosition.NONE, List.of(new byte[0], new byte[0]));
     }
 
     private static MachineMessage mark(final long after, final long first) {
-        return new MachineMessage.Mark("a", id(after), id(first));
+        return new MachineMessage.Mark("a", id(after), id(first), 0, null);
     }
 
     @Test
     void resultsAreCopies() throws Exception {
-        final List<byte @Nullable []> results = state.apply(id(2), batch("a", 1));
+        final List<byte @Nullable []> results = state.apply(id(2), batch("a", 1), verdicts);
 
         assertArrayEquals(new byte[] {1}, results.get(0));
         assertArrayEquals(new byte[] {2}, results.get(1));
@@ -71,17 +72,20 @@ final class MachineStateTest {
 
     @Test
     void repeatedAndOvertakenBatchesAreSkippedAlsoAfterARestore() throws Exception {
-        state.apply(id(2), batch("a", 2));
-        state.apply(id(3), mark(0, 1));
+        state.apply(id(2), batch("a", 2), verdicts);
+        state.apply(id(3), mark(0, 1), verdicts);
         final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         state.save(snapshot);
         final MachineState<Count> restored = new MachineState<>(new Count(), id(1));
-        restored.restore(new ByteArrayInputStream(snapshot.toByteArray()), id(3));
+        restored.restore(
+                new ByteArrayInputStream(snapshot.toByteArray()),
+                new SnapshotStore.Label(id(3), id(1), 0, 0, false),
+                snapshot.size());
 
         for (final MachineState<Count> replica : List.of(state, restored)) {
-            assertEquals(List.of(), replica.apply(id(4), batch("a", 2)));
-            assertEquals(List.of(), replica.apply(id(5), batch("a", 1)));
-            replica.apply(id(6), batch("b", 1));
+            assertEquals(List.of(), replica.apply(id(4), batch("a", 2), verdicts));
+            assertEquals(List.of(), replica.apply(id(5), batch("a", 1), verdicts));
+            replica.apply(id(6), batch("b", 1), verdicts);
             assertEquals(4, replica.machine.count[0]);
         }
         assertEquals(state.position(), restored.position());
@@ -89,22 +93,22 @@ final class MachineStateTest {
 
     @Test
     void markForgetsOnlyProposersWhoseLastBatchIsTrimmed() throws Exception {
-        state.apply(id(2), batch("trimmed", 1));
-        state.apply(id(3), batch("kept", 1));
+        state.apply(id(2), batch("trimmed", 1), verdicts);
+        state.apply(id(3), batch("kept", 1), verdicts);
 
-        state.apply(id(4), mark(0, 3));
+        state.apply(id(4), mark(0, 3), verdicts);
 
-        assertEquals(2, state.apply(id(5), batch("trimmed", 1)).size());
-        assertEquals(0, state.apply(id(6), batch("kept", 1)).size());
+        assertEquals(2, state.apply(id(5), batch("trimmed", 1), verdicts).size());
+        assertEquals(0, state.apply(id(6), batch("kept", 1), verdicts).size());
     }
 
     @Test
     void onlyTheFirstMarkAfterAnotherCounts() throws Exception {
-        state.apply(id(2), mark(0, 1));
-        state.apply(id(3), mark(0, 1));
+        state.apply(id(2), mark(0, 1), verdicts);
+        state.apply(id(3), mark(0, 1), verdicts);
         assertEquals(id(2), state.mark());
 
-        state.apply(id(4), mark(2, 1));
+        state.apply(id(4), mark(2, 1), verdicts);
         assertEquals(id(4), state.mark());
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,7 +54,7 @@ final class ProposalsTest {
         final long number = timedOutBatch();
         assertFalse(hasRoom());
 
-        proposals.complete(number, List.of(new byte[0]));
+        proposals.complete(new Proposals.Outcome(number, List.of(new byte[0]), Map.of()));
 
         assertTrue(hasRoom());
     }

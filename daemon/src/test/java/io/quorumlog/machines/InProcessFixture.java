@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
+import io.quorumlog.client.StateMachine;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.libraries.Wire;
 import io.quorumlog.node.InProcessNode;
@@ -27,6 +28,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -102,17 +104,31 @@ final class InProcessFixture implements BeforeEachCallback, AfterEachCallback {
         return open(client(), Counter::new);
     }
 
-    Replica<Counter> open(final QuorumLogClient client, final Supplier<Counter> factory) {
+    <M extends StateMachine> Replica<M> open(final Supplier<M> factory) {
+        return open(client(), factory);
+    }
+
+    <M extends StateMachine> Replica<M> open(final QuorumLogClient client, final Supplier<M> factory) {
         return own(Replica.open(client, name, factory));
     }
 
     /** Runs a command that must succeed. */
     Object call(final Object... words) {
-        final byte[][] command = Arrays.stream(words)
+        return valueOf(node.client().command(encode(words)));
+    }
+
+    /** Runs a command on the machine's streams as the library would, which gets past their protection. */
+    void callAsOwner(final String command, final String stream, final Object... arguments) {
+        final Object[] words = Stream.concat(Stream.of(command, stream), Arrays.stream(arguments))
+                .toArray();
+        valueOf(node.client().transaction(List.of(encode("XOWN", log, stream), encode(words))));
+    }
+
+    private static byte[][] encode(final Object... words) {
+        return Arrays.stream(words)
                 .map(word ->
                         word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8))
                 .toArray(byte[][]::new);
-        return valueOf(node.client().command(command));
     }
 
     private static Object valueOf(final Reply reply) {
@@ -140,10 +156,26 @@ final class InProcessFixture implements BeforeEachCallback, AfterEachCallback {
         untilTrue("the first snapshot", () -> length(snapshots) > 0);
     }
 
+    /** A foreign message does that at once. */
+    void makeSnapshotDue() {
+        callAsOwner("XADD", log, "*", "snapshot", "now");
+    }
+
+    /** Waits until the replica's health has a problem with this text. */
+    static void awaitProblem(final Replica<?> replica, final String part) {
+        untilTrue(
+                "a problem with '" + part + "'",
+                () -> replica.health().toString().contains(part));
+    }
+
+    static void awaitHealth(final Replica<?> replica) {
+        untilTrue("a healthy replica", () -> replica.health().isHealthy());
+    }
+
     /** Makes a running replica save a snapshot, and waits until that is stored and the log is trimmed. */
     void snapshot() {
         final List<String> before = ids(snapshots);
-        call("XADD", log, "*", "snapshot", "now");
+        makeSnapshotDue();
         untilTrue("a snapshot", () -> {
             final List<String> now = ids(snapshots);
             return !now.equals(before) && now.size() == 2 && ids(log).get(0).equals(now.get(0));

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -105,8 +106,8 @@ final class ReplicaHistoryTest {
         final byte[] data = lastValueOf(machines.client().command("XRANGE", chunks, "-", "+"));
         // Only the checksum can show this change, which is to the sum.
         data[data.length - 1]++;
-        machines.call("DEL", chunks);
-        machines.call("XADD", chunks, "0-1", "data", data);
+        machines.callAsOwner("DEL", chunks);
+        machines.callAsOwner("XADD", chunks, "0-1", "data", data);
 
         assertEquals(11, machines.open().read(Counter::sum));
         machines.awaitError("can't restore the snapshot");
@@ -133,6 +134,7 @@ final class ReplicaHistoryTest {
     }
 
     @Test
+    @Tag("slow")
     void deletedMessageIsRepairedEvenIfTheFirstSnapshotFails() {
         final AtomicInteger failuresLeft = new AtomicInteger();
         final Replica<Counter> replica = machines.open(machines.client(), () -> new Counter() {
@@ -151,7 +153,7 @@ final class ReplicaHistoryTest {
         replica.propose(add(100));
 
         failuresLeft.set(1);
-        machines.call("XDEL", machines.log, ids.get(ids.size() - 1));
+        machines.callAsOwner("XDEL", machines.log, ids.get(ids.size() - 1));
 
         machines.awaitError("planted");
         untilTrue("the repair", () -> machines.length(machines.snapshots) == 2);
@@ -170,11 +172,11 @@ final class ReplicaHistoryTest {
         ahead.close();
         final List<String> ids = machines.ids(machines.log);
 
-        machines.call("XDEL", machines.log, ids.get(ids.size() - 2));
+        machines.callAsOwner("XDEL", machines.log, ids.get(ids.size() - 2));
         reads.open();
 
         assertInstanceOf(HistoryChangedException.class, failureOf(lagging.ended()));
-        final IllegalStateException refusal = assertThrows(IllegalStateException.class, machines::open);
+        final IllegalStateException refusal = assertThrows(IllegalStateException.class, () -> machines.open());
         assertInstanceOf(HistoryChangedException.class, refusal.getCause());
     }
 
@@ -182,11 +184,11 @@ final class ReplicaHistoryTest {
     void logThatIsDeletedAloneIsNotCreatedAgain() {
         final Replica<Counter> replica = started();
 
-        machines.call("DEL", machines.log);
+        machines.callAsOwner("DEL", machines.log);
 
         assertThrows(IllegalStateException.class, () -> replica.read(Counter::sum));
         assertInstanceOf(HistoryChangedException.class, failureOf(replica.ended()));
-        assertThrows(IllegalStateException.class, machines::open);
+        assertThrows(IllegalStateException.class, () -> machines.open());
         assertEquals(0L, machines.call("EXISTS", machines.log));
     }
 
@@ -197,7 +199,8 @@ final class ReplicaHistoryTest {
         final Replica<Counter> old = machines.open(machines.client(wire, PATIENCE), Counter::new);
         final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
-        machines.call("DEL", machines.log, machines.snapshots);
+        machines.callAsOwner("DEL", machines.snapshots);
+        machines.callAsOwner("DEL", machines.log);
         final Replica<Counter> fresh = started();
 
         final CompletableFuture<byte @Nullable []> result = old.proposeAsync(add(100));
@@ -214,7 +217,7 @@ final class ReplicaHistoryTest {
     void newerFormatStopsTheReplica() {
         final Replica<Counter> replica = started();
 
-        machines.call("XADD", machines.log, "*", "quorumlog-machine", 2, "kind", "commands");
+        machines.callAsOwner("XADD", machines.log, "*", "quorumlog-machine", 3, "kind", "commands");
 
         assertTrue(String.valueOf(failureOf(replica.ended()).getMessage()).contains("newer quorumlog-client"));
     }

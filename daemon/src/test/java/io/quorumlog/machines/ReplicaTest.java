@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
@@ -30,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -111,6 +111,7 @@ final class ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void readWaitsForCommandsThatReadLocalLacks() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> lagging = machines.open(machines.client(wire, SHORT_TIMEOUT), Counter::new);
@@ -124,6 +125,7 @@ final class ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void timeoutSaysWhetherTheCommandMayBeApplied() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, SHORT_TIMEOUT), Counter::new);
@@ -198,6 +200,7 @@ final class ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void listenerOfATailWaitsForRoom() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
@@ -222,7 +225,7 @@ final class ReplicaTest {
     }
 
     @Test
-    void exceptionInApplyStopsTheReplicaUntilItIsCorrected() {
+    void errorInApplyStopsTheReplicaUntilItIsCorrected() {
         final Supplier<Counter> faulty = () -> new Counter() {
             @Override
             public byte[] apply(final byte[] command, final Instant time) throws Exception {
@@ -271,36 +274,6 @@ final class ReplicaTest {
                 "the end of its threads",
                 () -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().contains(machines.name)));
-    }
-
-    @Test
-    void differentResultsAreReportedAndCanBeMadeEqual() {
-        final Replica<Counter> right = machines.open();
-        final Replica<Counter> wrong = machines.open(machines.client(), () -> new Counter() {
-            @Override
-            public byte[] apply(final byte[] command, final Instant time) throws Exception {
-                sum += 100;
-                return super.apply(command, time);
-            }
-        });
-        right.propose(add(1));
-        wrong.read(Counter::sum);
-        wrong.propose(add(1));
-        right.read(Counter::sum);
-        right.propose(add(1));
-        wrong.read(Counter::sum);
-
-        assertTrue(right.hasDiverged() && wrong.hasDiverged());
-        machines.awaitError("diverged");
-
-        machines.awaitFirstSnapshot();
-        wrong.close();
-        machines.snapshot();
-        right.close();
-        final Replica<Counter> restarted = machines.open();
-        assertEquals(4, sumOf(machines.open().propose(add(1))));
-        assertEquals(4, restarted.read(Counter::sum));
-        assertFalse(restarted.hasDiverged());
     }
 
     @Test
