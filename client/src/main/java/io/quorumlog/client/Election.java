@@ -1,10 +1,13 @@
 package io.quorumlog.client;
 
+import static java.lang.System.Logger.Level.ERROR;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,10 @@ public final class Election implements AutoCloseable {
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(10);
     private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
     private static final Duration LONGEST_LEASE = Duration.ofHours(1);
-    private static final long LONGEST_BLOCK_MS = 1000;
+    private static final long CLOSING_POLL_MS = 100;
+
+    /** It leaves room for all later tokens in a signed 64-bit number. */
+    private static final long MAX_LOWEST_TOKEN = 1L << 62;
 
     /** After its own lease, a candidate lets the others go first. */
     private static final long PAUSE_AFTER_LEASE_MS = 1000;
@@ -46,7 +52,11 @@ public final class Election implements AutoCloseable {
     private final ElectionStreams.Candidate self;
     private final Work work;
     private final Thread thread;
+    private final Thread exitHook = new Thread(this::closeIfWorkExits, "quorumlog-election-exit");
     private final CompletableFuture<Void> ended = new GuardedFuture<>();
+
+    /** It exceeds every token that this candidate has seen. Only the election's thread uses it. */
+    private long lowestToken;
 
     // The lock guards these two. It is private, so that the application can't hold it.
     private final Object lock = new Object();
@@ -56,11 +66,16 @@ public final class Election implements AutoCloseable {
     private @Nullable LeaseHolder holder;
 
     private Election(
-            final QuorumLogClient client, final String name, final ElectionStreams.Candidate self, final Work work) {
+            final QuorumLogClient client,
+            final String name,
+            final ElectionStreams.Candidate self,
+            final long lowestToken,
+            final Work work) {
         this.self = self;
+        this.lowestToken = lowestToken;
         this.work = work;
         link = new StreamLink(client);
-        streams = new ElectionStreams(link, name, self);
+        streams = new ElectionStreams(link, name);
         thread = new LibraryThread("quorumlog-" + streams.leaseStream, this::run);
     }
 
@@ -83,6 +98,27 @@ public final class Election implements AutoCloseable {
             final String candidate,
             final Duration lease,
             final Work work) {
+        return join(client, name, candidate, lease, 0, work);
+    }
+
+    /**
+     * Joins an election, and grants this process no token below {@code lowestToken}. Pass a number above the highest token that another
+     * system has stored, because a restored or deleted election has forgotten its tokens.
+     *
+     * @param lowestToken from 0 to 2<sup>62</sup>
+     * @see #join(QuorumLogClient, String, String, Duration, Work)
+     */
+    public static Election join(
+            final QuorumLogClient client,
+            final String name,
+            final String candidate,
+            final Duration lease,
+            final long lowestToken,
+            final Work work) {
+        if (lowestToken < 0 || lowestToken > MAX_LOWEST_TOKEN) {
+            throw new IllegalArgumentException(
+                    "the lowest token must be from 0 to " + MAX_LOWEST_TOKEN + ", but is " + lowestToken);
+        }
         if (lease.compareTo(SHORTEST_LEASE) < 0 || lease.compareTo(LONGEST_LEASE) > 0) {
             throw new IllegalArgumentException("the lease must be from 2 seconds to 1 hour, but is " + lease);
         }
@@ -91,8 +127,8 @@ public final class Election implements AutoCloseable {
         }
         final ElectionStreams.Candidate self =
                 new ElectionStreams.Candidate(candidate, UUID.randomUUID().toString(), lease.toMillis());
-        final Election election =
-                new Election(client, StreamLink.checkedName(name), self, Objects.requireNonNull(work, "work"));
+        final Election election = new Election(
+                client, StreamLink.checkedName(name), self, lowestToken, Objects.requireNonNull(work, "work"));
         election.thread.start();
         return election;
     }
@@ -102,20 +138,34 @@ public final class Election implements AutoCloseable {
         return ElectionStreams.holder(client, name);
     }
 
+    /** Returns this process's lease while {@link Lease#isHeld} is true. It sends no request, and never blocks or throws. */
+    public Optional<Lease> lease() {
+        return currentHolder().flatMap(LeaseHolder::heldLease);
+    }
+
+    /**
+     * Returns whether this candidate competes, and the cluster has answered it within the last three seconds. It sends no request, and never
+     * blocks or throws, so it suits a health check.
+     */
+    public boolean isConnected() {
+        return !ended.isDone() && streams.hasContact();
+    }
+
     /** Returns a future that completes when the election is closed, and fails if this process can't compete, as for a missing right. */
     public CompletableFuture<Void> ended() {
         return ended.copy();
     }
 
     /**
-     * Stops competing. If this process holds the lease, it interrupts the work, and waits for it for at most one lease. Only if the work
-     * has ended by then, it releases the lease, so that a standby takes over at once. In the work itself, it does not wait.
+     * Stops competing. If this process holds the lease, it interrupts the work, and keeps the lease until the work has ended, however long
+     * that takes. It then releases the lease, so that a standby takes over at once, and returns. If the lease is lost meanwhile, it waits
+     * for only a fifth of the lease more. In the work itself, it does not wait.
      */
     @Override
     public void close() {
-        final boolean mayWait;
+        final Optional<WorkThread> workThread;
         synchronized (lock) {
-            mayWait = !Thread.currentThread().equals(thread) && (holder == null || !holder.isWorkThread());
+            workThread = currentHolder().map(LeaseHolder::workThread);
             if (holder != null) {
                 holder.close();
             } else if (!isClosed) {
@@ -123,10 +173,40 @@ public final class Election implements AutoCloseable {
             }
             isClosed = true;
         }
-        if (mayWait) {
-            // The wait is bounded. An interrupt does not end it, because the caller may then free what the work still
-            // uses.
-            CompletableFuture.allOf(ended).exceptionally(logged -> null).join();
+        final Thread current = Thread.currentThread();
+        if (!current.equals(thread) && !current.equals(workThread.orElse(null))) {
+            awaitEnd(workThread.orElse(null));
+        }
+    }
+
+    /** An interrupt does not end the wait, because the caller may then free what the work still uses. Only a deadlock does. */
+    private void awaitEnd(final @Nullable WorkThread workThread) {
+        final CompletableFuture<Void> end = CompletableFuture.allOf(ended).exceptionally(logged -> null);
+        long blockedMs = 0;
+        while (!end.isDone() && blockedMs < self.leaseMs()) {
+            end.copy()
+                    .completeOnTimeout(null, CLOSING_POLL_MS, TimeUnit.MILLISECONDS)
+                    .join();
+            blockedMs = workThread != null && workThread.mayWaitForCurrentThread() ? blockedMs + CLOSING_POLL_MS : 0;
+        }
+        if (!end.isDone()) {
+            StreamLink.LOG.log(
+                    ERROR,
+                    "the work of " + streams.leaseStream + " seems to wait for the thread that has called close or"
+                            + " System.exit, so close returns; the lease is kept until the work or the process ends");
+        }
+    }
+
+    /** The work has ended if it has called {@code System.exit}, so its lease is released even if the application has no hook. */
+    private void closeIfWorkExits() {
+        if (currentHolder().filter(held -> held.workThread().isExiting()).isPresent()) {
+            close();
+        }
+    }
+
+    private Optional<LeaseHolder> currentHolder() {
+        synchronized (lock) {
+            return Optional.ofNullable(holder);
         }
     }
 
@@ -138,14 +218,24 @@ public final class Election implements AutoCloseable {
 
     private void run() {
         try (link) {
+            unlessShuttingDown(() -> Runtime.getRuntime().addShutdownHook(exitHook));
             compete();
         } catch (Throwable e) {
             Failures.log("this process has stopped competing for " + streams.leaseStream, e);
             ended.completeExceptionally(e);
         }
+        unlessShuttingDown(() -> Runtime.getRuntime().removeShutdownHook(exitHook));
         // The application's callbacks must not see the interrupt with which closing has ended a wait.
         Thread.interrupted();
         ended.complete(null);
+    }
+
+    private static void unlessShuttingDown(final Runnable changeOfHooks) {
+        try {
+            changeOfHooks.run();
+        } catch (IllegalStateException e) {
+            // The hooks have already started.
+        }
     }
 
     private void compete() throws InterruptedException {
@@ -155,8 +245,9 @@ public final class Election implements AutoCloseable {
             try {
                 final ElectionStreams.Status status = streams.status();
                 final long remainingMs = expiry.remainingMs(status, System.nanoTime());
+                lowestToken = Math.max(lowestToken, status.token() + 1);
                 if (remainingMs > 0) {
-                    streams.awaitChange(status.last(), Math.min(LONGEST_BLOCK_MS, remainingMs));
+                    streams.awaitChange(status.last(), remainingMs);
                 } else if (acquireAndHold(status.last()) && !isClosed()) {
                     StreamLink.pause(PAUSE_AFTER_LEASE_MS);
                 }
@@ -174,8 +265,10 @@ public final class Election implements AutoCloseable {
 
     /** Returns whether this process has held the lease. If the grant's reply is lost, the next status shows whether it has won. */
     private boolean acquireAndHold(final StreamId last) throws InterruptedException {
-        final long token = streams.nextToken(last);
-        final LeaseHolder next = new LeaseHolder(link, streams, token, self.leaseMs(), work);
+        // A token is at least the cluster's time, so that tokens usually rise even after the election was deleted.
+        final long timeMs = streams.timeMs();
+        final long token = Math.max(lowestToken, timeMs);
+        final LeaseHolder next = new LeaseHolder(link, streams, token, self, work);
         synchronized (lock) {
             if (isClosed) {
                 return false;
@@ -183,11 +276,12 @@ public final class Election implements AutoCloseable {
             holder = next;
         }
         try {
-            final ReplyError error = streams.acquire(last, token);
+            final ReplyError error = streams.acquire(self, last, token, timeMs);
             if (error.isConflict()) {
                 return false;
             }
             error.check();
+            lowestToken = token + 1;
             next.hold();
             return true;
         } finally {

@@ -2,6 +2,7 @@ package io.quorumlog.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -58,6 +59,14 @@ public final class Lease {
     /** Returns whether the work may go on. That is true in at most one process, if monotonic clocks run within 20% of each other. */
     public boolean isHeld() {
         return state.isHeld();
+    }
+
+    /**
+     * Returns how long this process can trust the lease without another renewal, or zero once it is lost. Unlike {@link #isHeld}, it is not
+     * affected by closing. No successor starts until a fifth of the lease after that time.
+     */
+    public Duration remaining() {
+        return state.remaining();
     }
 
     /** Returns once the lease is lost or the election is closed. It clears the work's interrupt, so that its cleanup can block. */

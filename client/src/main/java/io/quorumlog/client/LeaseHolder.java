@@ -4,10 +4,13 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.quorumlog.client.internal.Deadlines;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 /** Runs the work under one lease, renews the lease meanwhile, and releases it afterward. */
 @NullMarked
 final class LeaseHolder {
-    private static final int RENEWALS_PER_LEASE = 10;
+    static final int RENEWALS_PER_LEASE = 10;
 
     /** The holder gives up this fraction of the lease, for the drift of clocks and for its work to stop. */
     private static final int MARGIN_DIVISOR = 5;
@@ -33,11 +36,13 @@ final class LeaseHolder {
 
     private final StreamLink link;
     private final ElectionStreams streams;
+    private final ElectionStreams.Candidate self;
     private final long leaseMs;
     private final Election.Work work;
-    private final Thread workThread;
+    private final WorkThread workThread;
     private final LeaseState state;
     private final Lease lease;
+    private volatile boolean isGranted;
     private volatile boolean isClosed;
     private volatile boolean hasWorkEnded;
 
@@ -46,15 +51,14 @@ final class LeaseHolder {
             final StreamLink link,
             final ElectionStreams streams,
             final long token,
-            final long leaseMs,
+            final ElectionStreams.Candidate self,
             final Election.Work work) {
         this.link = link;
         this.streams = streams;
-        this.leaseMs = leaseMs;
+        this.self = self;
+        leaseMs = self.leaseMs();
         this.work = work;
-        // It is no LibraryThread, because the work may wait for proposals.
-        workThread = new Thread(this::runWork, "quorumlog-work-" + streams.leaseStream);
-        workThread.setDaemon(true);
+        workThread = new WorkThread("quorumlog-work-" + streams.leaseStream, this::runWork);
         state = new LeaseState(trustedUntilNs(System.nanoTime()), workThread::interrupt);
         lease = new Lease(link, streams, token, state, workThread);
     }
@@ -64,34 +68,75 @@ final class LeaseHolder {
     }
 
     /**
-     * Returns once the work has ended, or has outlasted closing by a whole lease. This thread only watches the clock meanwhile, because a
-     * renewal can block for longer than the lease.
+     * Returns once the work has ended, or once the election is closed and the lease is lost. This thread only watches the clock meanwhile,
+     * because a renewal can block for longer than the lease.
      */
     void hold() throws InterruptedException {
+        isGranted = true;
+        final Thread watch = new LibraryThread("quorumlog-watch-" + streams.leaseStream, this::watchStatus);
+        final boolean hasEnded;
         try {
             new LibraryThread("quorumlog-renew-" + streams.leaseStream, this::renewUntilLost).start();
+            watch.start();
             workThread.start();
             state.awaitRevocation();
-            if (!isClosed && !hasWorkEnded) {
-                StreamLink.LOG.log(WARNING, lease + " is lost, so its work is interrupted");
-            }
-            awaitWork();
+            hasEnded = awaitWorkWhileRenewed() || awaitWorkAfterLoss();
         } finally {
             state.lose();
+            watch.interrupt();
         }
-        if (!workThread.isAlive()) {
+        if (hasEnded) {
             release();
         }
     }
 
-    private void awaitWork() throws InterruptedException {
-        workThread.join(state.isLost() ? leaseMs / MARGIN_DIVISOR : leaseMs);
-        if (workThread.isAlive()) {
-            StreamLink.LOG.log(ERROR, "the work under " + lease + " has not stopped, and may run beside its successor");
+    /** Returns whether the work has ended before the lease was lost. After closing, that may take any time. */
+    private boolean awaitWorkWhileRenewed() throws InterruptedException {
+        long warningNs = Deadlines.after(Duration.ofMillis(leaseMs));
+        while (!state.isLost()) {
+            if (workThread.hasEndedWithin(RETRY_MS)) {
+                return true;
+            }
+            if (System.nanoTime() - warningNs >= 0) {
+                warningNs = Deadlines.after(Duration.ofMillis(leaseMs));
+                StreamLink.LOG.log(
+                        WARNING, "the election is closing, and keeps " + lease + " until its work has ended");
+            }
         }
+        return false;
+    }
+
+    /** Returns whether the work has ended. Closing ends this wait, so that the process can exit, and take the work with it. */
+    private boolean awaitWorkAfterLoss() throws InterruptedException {
+        if (!hasWorkEnded) {
+            StreamLink.LOG.log(WARNING, lease + " is lost, so its work is interrupted");
+        }
+        if (workThread.hasEndedWithin(leaseMs / MARGIN_DIVISOR)) {
+            return true;
+        }
+        StreamLink.LOG.log(ERROR, "the work under " + lease + " has not stopped, and may run beside its successor");
         // A candidate never runs its work twice at once.
-        while (workThread.isAlive() && !isClosed) {
-            workThread.join(RETRY_MS);
+        while (!isClosed) {
+            if (workThread.hasEndedWithin(RETRY_MS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Renewals can be minutes apart, which is too rare to notice an outage or an eviction. */
+    private void watchStatus() {
+        StreamLink.pause(ElectionStreams.STATUS_INTERVAL_MS);
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                final ElectionStreams.Status status = streams.status();
+                if (status.isEvicted() && status.token() == lease.token()) {
+                    state.lose();
+                }
+            } catch (QuorumLogException | IllegalStateException e) {
+                StreamLink.LOG.log(DEBUG, "can't read " + streams.leaseStream + ": " + e);
+            }
+            StreamLink.pause(ElectionStreams.STATUS_INTERVAL_MS);
         }
     }
 
@@ -135,7 +180,7 @@ final class LeaseHolder {
             long pauseMs = leaseMs / RENEWALS_PER_LEASE;
             for (long number = 1; !state.isLostWithin(pauseMs); number++) {
                 final long sentNs = System.nanoTime();
-                final ReplyError error = streams.renew(lease.token(), number, confirmed);
+                final ReplyError error = streams.renew(self, lease.token(), number, confirmed);
                 lease.onReply(error);
                 if (!error.exists()) {
                     state.extendTo(trustedUntilNs(sentNs));
@@ -155,9 +200,9 @@ final class LeaseHolder {
         final long endNs = link.deadlineNs();
         ReplyError error;
         do {
-            error = streams.release(lease.token(), endNs);
+            error = streams.release(self, lease.token(), endNs);
         } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
-        if (error.exists() && !lease.isFencedBy(error)) {
+        if (error.exists()) {
             StreamLink.LOG.log(WARNING, "can't release " + lease + ", so it must expire: " + error.text());
         }
     }
@@ -168,7 +213,12 @@ final class LeaseHolder {
         state.revoke();
     }
 
-    boolean isWorkThread() {
-        return Thread.currentThread().equals(workThread);
+    /** A grant that is not confirmed yet may have gone to another candidate. */
+    Optional<Lease> heldLease() {
+        return isGranted && lease.isHeld() ? Optional.of(lease) : Optional.empty();
+    }
+
+    WorkThread workThread() {
+        return workThread;
     }
 }

@@ -16,7 +16,7 @@ final class LeaseState {
     private boolean isRevoked;
     private boolean isLost;
 
-    /** {@code onRevoked} runs once, before any thread can see that the lease is no longer held. */
+    /** {@code onRevoked} runs before any thread can see that the lease is no longer held, and again if a revoked lease is lost. */
     LeaseState(final long endNs, final Runnable onRevoked) {
         this.endNs = endNs;
         this.onRevoked = onRevoked;
@@ -49,9 +49,16 @@ final class LeaseState {
     }
 
     synchronized void lose() {
-        isLost = true;
-        revoke();
-        notifyAll();
+        if (!isLost) {
+            isLost = true;
+            isRevoked = true;
+            onRevoked.run();
+            notifyAll();
+        }
+    }
+
+    synchronized Duration remaining() {
+        return isLost() ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNs - System.nanoTime()));
     }
 
     /** Waits until the lease is no longer held, and returns whether the thread was interrupted meanwhile. */

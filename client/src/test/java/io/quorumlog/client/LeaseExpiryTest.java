@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 final class LeaseExpiryTest {
     private static final Candidate SELF = new Candidate("a", "mine", 2000);
     private static final Candidate NAMESAKE = new Candidate("a", "other", 9000);
-    private static final Status MISSING = new Status(StreamId.NONE, null);
+    private static final Status MISSING = new Status(StreamId.NONE, null, 0);
 
     private final LeaseExpiry expiry = new LeaseExpiry(SELF);
 
     private static Status renewal(final long number, final @Nullable Candidate holder) {
-        return new Status(new StreamId(7, number), holder);
+        return new Status(new StreamId(7, number), holder, 0);
     }
 
     private long remainingAt(final long ms, final Status status) {

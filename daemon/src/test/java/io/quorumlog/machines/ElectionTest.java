@@ -1,8 +1,9 @@
 package io.quorumlog.machines;
 
+import static io.quorumlog.Waiting.PATIENCE;
+import static io.quorumlog.Waiting.untilTrue;
 import static io.quorumlog.machines.Counter.add;
-import static io.quorumlog.machines.MachineFixture.PATIENCE;
-import static io.quorumlog.machines.MachineFixture.failureOf;
+import static io.quorumlog.machines.InProcessFixture.failureOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,7 +22,7 @@ import io.quorumlog.client.ServerErrorException;
 import io.quorumlog.client.TooBigException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.libraries.Wire;
-import io.quorumlog.process.SharedCluster;
+import io.quorumlog.node.InProcessNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,28 +37,32 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Elections and fenced writes, against one node. */
-@Tag("slow")
+/** Elections and fenced writes, against a node in this JVM. */
 @NullMarked
-final class ElectionIT {
+final class ElectionTest {
     /** No such lease is renewed or expires during a test, so every handover comes from a release. */
     private static final Duration LONG_LEASE = Duration.ofHours(1);
 
     private static final Duration SHORT_LEASE = Duration.ofSeconds(2);
 
-    @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(1);
+    /** A holder keeps this lease even on a busy machine. */
+    private static final Duration BUSY_LEASE = Duration.ofSeconds(5);
 
     @RegisterExtension
-    final MachineFixture machines = new MachineFixture(CLUSTER);
+    static final InProcessNode NODE = new InProcessNode();
+
+    @RegisterExtension
+    final InProcessFixture machines = new InProcessFixture(NODE);
 
     private final BlockingQueue<Lease> granted = new LinkedBlockingQueue<>();
+    private final String writesStream = "election:" + machines.name + ":writes";
     private final String output = "output:" + machines.name;
 
     private Election join(final QuorumLogClient client, final String candidate, final Duration duration) {
@@ -80,7 +85,15 @@ final class ElectionIT {
     private void grantToSuccessor(final Lease lease) {
         final List<Object> command = new ArrayList<>(List.of("XADD", machines.leases, "MAXLEN", 1, lease.token() + 1));
         command.addAll(List.of("quorumlog-election", 1, "holder", "b", "instance", "b", "ms", LONG_LEASE.toMillis()));
+        machines.call("XPROTECT", machines.leases, "OFF");
         machines.call(command.toArray());
+    }
+
+    /** Leaves what a restore from an old backup would leave. */
+    private void deleteStreams() {
+        machines.call("XPROTECT", machines.leases, "OFF");
+        machines.call("XPROTECT", writesStream, "OFF");
+        machines.call("DEL", machines.leases, writesStream);
     }
 
     private static byte[][] command(final String... words) {
@@ -88,7 +101,6 @@ final class ElectionIT {
     }
 
     @Test
-    @Tag("core")
     void standbyTakesOverOnlyOnceTheWorkHasEnded() throws Exception {
         final QuorumLogClient client = machines.client();
         final Wire.Gate cleanup = new Wire.Gate();
@@ -120,10 +132,11 @@ final class ElectionIT {
     }
 
     @Test
+    @Tag("slow")
     void holderThatIsCutOffStopsBeforeItsSuccessorStarts() throws Exception {
         final Wire wire = machines.wire();
         final CountDownLatch stopped = new CountDownLatch(1);
-        join(machines.client(wire, PATIENCE), "a", Duration.ofSeconds(5), lease -> {
+        join(machines.client(wire, PATIENCE), "a", BUSY_LEASE, lease -> {
             try {
                 new CountDownLatch(1).await();
             } finally {
@@ -136,7 +149,7 @@ final class ElectionIT {
         assertTrue(first.isHeld());
         assertTrue(machines.length(machines.leases) <= 2);
 
-        final Wire.Gate renewals = MachineFixture.holdBack(wire, "EXEC");
+        final Wire.Gate renewals = InProcessFixture.holdBack(wire, "EXEC");
         final Lease second = nextLease();
 
         assertEquals(0, stopped.getCount());
@@ -160,7 +173,7 @@ final class ElectionIT {
                 lease -> replica.propose(add(1), lease));
         final long lastBefore = client.last();
         for (final Consumer<Lease> write : writes) {
-            machines.call("DEL", machines.leases, "election:" + machines.name + ":writes");
+            deleteStreams();
             final Election election = join(client, "a", LONG_LEASE);
             final Lease lease = nextLease();
             write.accept(lease);
@@ -204,13 +217,13 @@ final class ElectionIT {
         final Wire wire = machines.wire();
         final QuorumLogClient client = machines.client(wire, PATIENCE);
         for (final boolean successorWrites : List.of(false, true)) {
-            machines.call("DEL", machines.leases);
+            deleteStreams();
             final Election election = join(client, "a", LONG_LEASE);
             final Lease lease = nextLease();
             wire.once("EXEC", node -> {
                 grantToSuccessor(lease);
                 if (successorWrites) {
-                    machines.call("XADD", "election:" + machines.name + ":writes", lease.token() + 1, "a", "b");
+                    machines.call("XADD", writesStream, lease.token() + 1, "a", "b");
                 }
                 return null;
             });
@@ -243,7 +256,7 @@ final class ElectionIT {
     @Test
     void failedWorkIsLoggedAndItsCandidateCompetesAgain() throws Exception {
         final Wire wire = machines.wire();
-        wire.once("XADD " + machines.leases + " IFLAST", Wire.LOSE_REPLY);
+        wire.once("EXEC", Wire.LOSE_REPLY);
 
         join(machines.client(wire, PATIENCE), "a", LONG_LEASE, lease -> {
             throw new AssertionError("planted");
@@ -267,18 +280,139 @@ final class ElectionIT {
     }
 
     @Test
-    void workThatIgnoresClosingKeepsItsLeaseUnreleased() throws Exception {
-        final QuorumLogClient client = machines.client();
+    void closingKeepsTheLeaseForWorkThatOutlastsIt() throws Exception {
+        final Wire wire = machines.wire();
         final Semaphore end = new Semaphore(0);
-        final Election election = join(client, "a", SHORT_LEASE, lease -> end.acquireUninterruptibly());
+        final Election active = join(machines.client(wire, PATIENCE), "a", BUSY_LEASE, lease -> {
+            lease.awaitLoss();
+            end.acquire();
+            lease.add(output, Map.of("cleanup", 1));
+        });
+        final Lease first = nextLease();
+        join(machines.client(), "b", LONG_LEASE);
+
+        final CompletableFuture<Void> closing = closeInBackground(active);
+        wire.awaitMore("EXEC", 13);
+
+        assertFalse(closing.isDone() || first.remaining().isZero());
+        assertEquals(List.of(), List.copyOf(granted));
+        end.release();
+        closing.join();
+        assertTrue(nextLease().token() > first.token());
+        assertEquals(1, machines.length(output));
+        assertTrue(machines.logged(Level.WARNING).stream().anyMatch(line -> line.contains("until its work has ended")));
+        assertEquals(List.of(), machines.errors());
+    }
+
+    private static CompletableFuture<Void> closeInBackground(final Election election) {
+        return CompletableFuture.runAsync(election::close, task -> new Thread(task).start());
+    }
+
+    @Test
+    void lossWhileClosingInterruptsTheWorkAgainAndEndsTheWait() throws Exception {
+        final Wire.Gate cleanup = new Wire.Gate();
+        final CountDownLatch interrupted = new CountDownLatch(1);
+        final Semaphore end = new Semaphore(0);
+        final Election election = join(machines.client(), "a", BUSY_LEASE, lease -> {
+            lease.awaitLoss();
+            assertThrows(InterruptedException.class, () -> cleanup.pass(""));
+            interrupted.countDown();
+            end.acquireUninterruptibly();
+        });
         final Lease lease = nextLease();
+        final CompletableFuture<Void> closing = closeInBackground(election);
+        cleanup.awaitReached();
+
+        grantToSuccessor(lease);
+
+        assertTrue(interrupted.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        closing.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        machines.awaitError("has not stopped");
+        assertEquals(Duration.ZERO, lease.remaining());
+        end.release();
+    }
+
+    @Test
+    void closingFromAThreadThatTheWorkAwaitsIsNoDeadlock() throws Exception {
+        final QuorumLogClient client = machines.client();
+        final CompletableFuture<Election> own = new CompletableFuture<>();
+
+        own.complete(join(
+                client, "a", BUSY_LEASE, lease -> closeInBackground(own.join()).join()));
+
+        assertNull(own.join().ended().get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        machines.awaitError("seems to wait for the thread that has called close");
+        assertEquals(Optional.empty(), Election.holder(client, machines.name));
+    }
+
+    @Test
+    void candidateHasALeaseOnlyFromItsConfirmedGrantUntilClosing() throws Exception {
+        final Wire wire = machines.wire();
+        final Wire.Gate grant = InProcessFixture.holdBack(wire, "EXEC");
+        final Election election = join(machines.client(wire, PATIENCE), "a", LONG_LEASE);
+        grant.awaitReached();
+        assertEquals(Optional.empty(), election.lease());
+
+        grant.open();
+        assertEquals(Optional.of(nextLease()), election.lease());
 
         election.close();
+        assertEquals(Optional.empty(), election.lease());
+        assertFalse(election.isConnected());
+    }
 
-        machines.awaitError("has not stopped");
-        assertEquals(Optional.of("a"), Election.holder(client, machines.name));
-        assertThrows(LeaseLostException.class, () -> lease.add(output, Map.of("a", "b")));
-        end.release();
+    @Test
+    void holderAndStandbyKnowOfAnOutageAndOfItsEnd() throws Exception {
+        final Wire wire = machines.wire();
+        final Election holder = join(machines.client(wire, PATIENCE), "a", LONG_LEASE);
+        final Lease lease = nextLease();
+        final Election standby = join(machines.client(wire, PATIENCE), "b", LONG_LEASE);
+        untilTrue("both are connected", () -> holder.isConnected() && standby.isConnected());
+
+        final Wire.Gate outage = InProcessFixture.holdBack(wire, "X");
+        untilTrue("neither is connected", () -> !holder.isConnected() && !standby.isConnected());
+        assertEquals(Optional.of(lease), holder.lease());
+        assertEquals(Optional.empty(), standby.lease());
+
+        outage.open();
+        untilTrue("both are connected again", () -> holder.isConnected() && standby.isConnected());
+    }
+
+    @Test
+    void tokenIsAtLeastTheLowestThatWasAskedFor() throws Exception {
+        final QuorumLogClient client = machines.client();
+        final long highest = 1L << 62;
+        final Election.Work work = lease -> {
+            lease.add(output, Map.of("a", "b"));
+            granted.add(lease);
+            lease.awaitLoss();
+        };
+        for (final long lowest : List.of(highest, 5L)) {
+            final Election election = machines.own(Election.join(client, machines.name, "a", LONG_LEASE, lowest, work));
+            assertEquals(lowest == highest ? highest : highest + 1, nextLease().token());
+            election.close();
+        }
+        for (final long invalid : List.of(-1L, highest + 1)) {
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> Election.join(client, machines.name, "a", LONG_LEASE, invalid, work));
+        }
+    }
+
+    @Test
+    void standbyRemembersTheTokensOfAnElectionThatHasDisappeared() throws Exception {
+        final long tomorrow = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
+        machines.call(
+                "XADD", machines.leases, tomorrow, "quorumlog-election", 1, "holder", "a", "instance", "a", "ms", 1);
+        final Wire wire = machines.wire();
+        final Wire.Gate grant = InProcessFixture.holdBack(wire, "EXEC");
+        join(machines.client(wire, PATIENCE), "b", SHORT_LEASE);
+        grant.awaitReached();
+
+        deleteStreams();
+        grant.open();
+
+        assertEquals(tomorrow + 1, nextLease().token());
     }
 
     @Test
@@ -295,7 +429,7 @@ final class ElectionIT {
     @Test
     void candidateStopsForANewerFormatOrAMissingRight() throws IOException {
         final Wire wire = machines.wire();
-        wire.always("XADD", node -> "-NOPERM no right\r\n");
+        wire.always("EXEC", node -> "-NOPERM no right\r\n");
         assertInstanceOf(
                 AccessException.class,
                 failureOf(join(machines.client(wire, PATIENCE), "a", LONG_LEASE).ended()));
