@@ -4,6 +4,7 @@ import io.quorumlog.client.cli.admin.ClusterCommands;
 import io.quorumlog.client.cli.admin.MembershipCommand;
 import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
+import io.quorumlog.client.cli.election.ElectionCommand;
 import io.quorumlog.client.cli.log.LogCommands;
 import io.quorumlog.client.cli.outbox.OutboxCommand;
 import io.quorumlog.client.cli.queue.QueueCommand;
@@ -89,6 +90,11 @@ public final class CliCommands {
                     .quotedAsStreams()
                     .formatAfter(2)
                     .runs(QueueCommand::run),
+            command(ElectionCommand.NAME)
+                    .printsTable()
+                    .options(JSON)
+                    .formatAfter(2)
+                    .runs(ElectionCommand::run),
             command("xpending").printsTable().options(JSON),
             command("xjobadd").printsTable().runs(StreamDispatch::send),
             command("xjobget").printsTable().runs(StreamDispatch::send),

@@ -7,6 +7,7 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.cli.admin.DataCommands;
 import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
+import io.quorumlog.client.cli.election.ElectedProgram;
 import io.quorumlog.client.cli.outbox.OutboxCommand;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
@@ -154,6 +155,8 @@ public final class ClientMain {
                 final QuorumLogClient.Builder cluster = builder(options.servers(), options, access);
                 return new OutboxCommand(cluster, options, environment, output, errors, session.confirmation())
                         .run(Words.texts(words));
+            } else if (ElectedProgram.isCommand(words)) {
+                return ElectedProgram.run(client, words, errors);
             } else if (DataCommands.NAMES.contains(Words.command(words))) {
                 new DataCommands(client, options, access.access(), environment, output, errors, session.confirmation())
                         .run(
