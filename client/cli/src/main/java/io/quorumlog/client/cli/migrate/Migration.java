@@ -257,6 +257,9 @@ public final class Migration {
                 continue;
             }
             MessageId after = ownLastId(name, state);
+            if (state.streams.containsKey(name)) {
+                PolicyCopy.unprotectCopy(stream.source(), stream.target());
+            }
             RemoteStream.Counters wanted = stream.source().counters();
             MessageId last = wanted != null && wanted.lastId().isAfter(after) ? wanted.lastId() : after;
             state.set(name, last);

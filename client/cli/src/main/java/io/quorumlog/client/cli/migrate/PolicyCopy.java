@@ -100,7 +100,7 @@ final class PolicyCopy {
         return GroupCounts.of(source.server().call("XINFO", "WAITING", source.key(), group, "FULL"));
     }
 
-    /** The same for TRIMACKED, KEEPLAST and SCHEDULE, which start to change the target at once. */
+    /** The same for TRIMACKED, KEEPLAST and SCHEDULE, which start to change the target at once, and for its protection. */
     static List<List<Object>> queueSettings(final RemoteStream source, final String prefix) throws IOException {
         final List<Reply> settings = settings(source);
         final List<List<Object>> commands = new ArrayList<>();
@@ -122,6 +122,25 @@ final class PolicyCopy {
             words.addAll(keyField == null ? List.of() : List.of("REPLACEBY", keyField));
             commands.add(words);
         }
+        // A protected stream expires only if it is an unfinished upload, and XPROTECT would refuse that.
+        if (isProtected(settings) && source.ttlMs() == -1) {
+            commands.add(List.of("XPROTECT", prefix + source.key(), "ON"));
+        }
         return commands;
+    }
+
+    private static boolean isProtected(final List<Reply> settings) {
+        return optional(settings, "protected") != null;
+    }
+
+    /** Takes back the protection that an interrupted run has copied. The next run that finishes copies it again. */
+    static void unprotectCopy(final RemoteStream source, final RemoteStream copy) throws IOException {
+        if (source.server().clusterId == null || copy.server().clusterId == null || !isProtected(settings(copy))) {
+            return;
+        }
+        final List<Reply> original = settings(source);
+        if (original.isEmpty() || isProtected(original)) {
+            copy.server().call("XPROTECT", copy.key(), "OFF");
+        }
     }
 }
