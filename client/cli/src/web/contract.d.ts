@@ -231,6 +231,31 @@ interface QueuePage {
     queues: Group[];
 }
 
+interface StoredMachine {
+    name: string;
+    version: number;
+    log: number;
+    /** Newest first. */
+    snapshots: {time: string; bytes: number}[];
+    protected: boolean;
+}
+
+/** An election of an application, not one of the cluster's leader. */
+interface StoredElection {
+    name: string;
+    state: 'free' | 'renewing' | 'silent' | 'evicted' | 'unknown';
+    holder: string | null;
+    token: string;
+    leaseMs: number;
+    sinceRenewalMs: number;
+    protected: boolean;
+}
+
+interface MachinePage {
+    machines: StoredMachine[];
+    elections: StoredElection[];
+}
+
 /** Counters at a time. Two readings can be subtracted if they have the same `since`. */
 interface Activity {
     at: number;
@@ -257,6 +282,7 @@ interface GroupPage {
     total: number;
     groups: Group[];
     length: number;
+    isProtected?: boolean;
     maxAgeMs?: number;
     expiresInMs?: number;
     idmp?: {seconds: number; size: number};

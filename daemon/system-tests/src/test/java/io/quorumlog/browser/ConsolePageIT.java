@@ -14,6 +14,7 @@ import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.ScreenshotAnimations;
+import io.quorumlog.client.Election;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.StreamReplies;
@@ -24,6 +25,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -126,7 +128,7 @@ final class ConsolePageIT {
         if (stopped != 0) {
             clone.cluster("restart", Integer.toString(stopped)); // the test has failed, and the next shall not
         }
-        client.command("FLUSHALL");
+        client.command("FLUSHALL", "FORCE");
         chromium.assertNoComplaints(text -> isFailureExpected && text.startsWith("Failed to load resource"));
     }
 
@@ -818,6 +820,7 @@ final class ConsolePageIT {
         "view=cluster, #trouble, Looking for groups in trouble",
         "view=queues, #queue-list, Loading",
         "view=streams, #stream-list, Loading",
+        "view=machines, #machine-list, Loading",
         "stream=q, #group-list, Loading",
         "stream=q&group=g, #group-state, Loading",
         "stream=q&group=g, #failure-list, Loading"
@@ -934,6 +937,37 @@ final class ConsolePageIT {
                         "XNACK q g FAIL IDS 1 1 DELAY 3600000")
                 .forEach(ConsolePageIT::run);
         assertThat(page.locator("#trouble")).containsText("Message 2-0 is stuck");
+    }
+
+    @Test
+    @OpensItsOwnPage
+    void machinesAndElectionsAreListedAndTheirStreamsOfferNoWrite() {
+        run("XADD machine:store:log * quorumlog-machine 1 kind start");
+        run("XADD machine:store:log * quorumlog-machine 1 kind commands version 3");
+        run("XADD machine:store:snapshots * quorumlog-machine 1 bytes 1234");
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
+        final Locator machines = page.locator("#machine-list");
+        final Locator elections = page.locator("#lease-list");
+
+        try (Election _ = Election.join(
+                client, "beat", "<b>host</b>", Duration.ofMinutes(5), lease -> Thread.sleep(Long.MAX_VALUE))) {
+            link("Machines").click();
+            assertThat(machines).containsText("storeVersion 3Log 2Snapshots 1Its newest snapshot has 1,234 bytes");
+            assertThat(machines).containsText("machine protect store");
+            assertThat(elections).containsText(Pattern.compile("<b>host</b> has the lease .*, and renews it"));
+            inspect("machines");
+        }
+        assertThat(elections).containsText("Nobody holds the lease.");
+
+        link("store").click();
+        assertThat(button("Delete this stream")).isVisible();
+        run("XPROTECT machine:store:log ON");
+        assertThat(page.locator("#stream-state")).containsText("The stream is protected");
+        assertThat(page.locator("#message-list li")).hasCount(2);
+        assertThat(page.locator("#stream-view button:not(#stream-add *)")).hasCount(0);
+        assertThat(page.locator("#stream-add")).isHidden();
+        link("state machines and elections").click();
+        assertThat(machines).not().containsText("machine protect store");
     }
 
     private static void run(final String command) {

@@ -78,6 +78,7 @@ final class Routes {
             case "GET /search" -> search(request);
             case "GET /streams" -> streamPages.streams(request);
             case "GET /queues" -> streamPages.queues(request);
+            case "GET /machines" -> streamPages.machines(request);
             case "GET /scheduled" -> streamPages.scheduled(request);
             case "GET /groups" -> streamPages.groups(request);
             case "GET /messages" -> streamPages.messages(request);

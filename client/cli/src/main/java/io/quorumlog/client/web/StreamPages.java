@@ -137,6 +137,10 @@ final class StreamPages {
         });
     }
 
+    void machines(final Request request) throws IOException {
+        answer(request, json -> MachinePage.write(json, client.get()));
+    }
+
     private static boolean isInTrouble(final @Nullable GroupState state) {
         return state != null && !state.troubles().isEmpty();
     }

@@ -10,6 +10,7 @@ import {electionsOf} from './elections.js';
 import {Entries} from './entries.js';
 import {GroupView} from './group.js';
 import {Headline} from './headline.js';
+import {machinePoll} from './machines.js';
 import {Members} from './members.js';
 import {Player} from './player.js';
 import {Ring} from './ring.js';
@@ -66,13 +67,17 @@ export class Page {
         this.#curves = new Curves(number => this.#watch(number));
         const streams = new Streams(source);
         const queues = new Queues(source);
+        const machines = machinePoll(source);
         const stream = new StreamView(source);
         const group = new GroupView(source);
         composer('first-add', source, () => utf8($('first-stream', HTMLInputElement).value), () => {
             this.#cluster?.followers.forEach(m => this.#send(m.id, 'own'));
             streams.summary.now();
         });
-        showViews({cluster() {}, log() {}, queues: () => queues.open(), streams: () => streams.open(), stream: () => stream.open(), group: () => group.open()});
+        showViews({
+            cluster() {}, log() {}, queues: () => queues.open(), streams: () => streams.open(), machines: () => machines.now(),
+            stream: () => stream.open(), group: () => group.open(),
+        });
         setInterval(() => this.#batches(), BATCHES_MS);
         source.listen({
             hello: event => this.#onHello(event), broken: reason => this.#onBroken(reason), cluster: event => this.#onCluster(event),

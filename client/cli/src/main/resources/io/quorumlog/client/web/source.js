@@ -219,6 +219,11 @@ export class Source {
         return this.#poll(`queues?${parameters(query)}`);
     }
 
+    /** @returns {Promise<MachinePage | Problem>} */
+    machines() {
+        return this.#poll('machines');
+    }
+
     /** @param {Route} query @returns {Promise<{messages: ScheduledMessage[]} | Problem>} */
     scheduled(query) {
         return this.#poll(`scheduled?${parameters(query)}`);

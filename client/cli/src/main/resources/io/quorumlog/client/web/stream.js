@@ -64,7 +64,7 @@ export class StreamView {
 
     /** @param {Right} right */
     #may(right) {
-        return this.#settings?.rights.includes(right) ?? false;
+        return !!this.#settings && !this.#settings.isProtected && this.#settings.rights.includes(right);
     }
 
     /** A requeue deletes the dead letter, and adds to its stream or changes its group. @param {Message} message */
@@ -204,10 +204,11 @@ function trackingLoss(page) {
 }
 
 /** @param {GroupPage} page */
-function inWords({length, maxAgeMs, expiresInMs, idmp, trimAcked, keepLast, schedule, tracking, outcomesOf}) {
+function inWords({length, isProtected, maxAgeMs, expiresInMs, idmp, trimAcked, keepLast, schedule, tracking, outcomesOf}) {
     const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
         ...outcomesOf ? [' They are the done and canceled jobs of the queue ', queueLink(outcomesOf), '.'] : [],
-        !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && keepLast === undefined && !schedule ? ' No setting removes them.' : '',
+        ...isProtected ? [' The stream is protected, so only its library changes it. See ', link({view: 'machines'}, 'state machines and elections'), '.'] : [],
+        !isProtected && !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && keepLast === undefined && !schedule ? ' No setting removes them.' : '',
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         keepLast === undefined ? '' : ` KEEPLAST keeps only the newest ${counted(keepLast, 'message')}, and those that a group still needs.`,

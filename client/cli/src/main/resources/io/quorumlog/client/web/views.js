@@ -22,7 +22,7 @@ export function showViews(openers) {
     const show = () => {
         const {view, stream, group} = here();
         const parent = group === undefined ? 'streams' : 'queues';
-        const tab = stream !== undefined ? parent : ['queues', 'streams', 'log'].find(known => known === view) ?? 'cluster';
+        const tab = stream !== undefined ? parent : ['queues', 'streams', 'machines', 'log'].find(known => known === view) ?? 'cluster';
         const name = stream === undefined ? tab : group === undefined ? 'stream' : 'group';
         Object.keys(openers).forEach(other => $(`${other}-view`).toggleAttribute('hidden', other !== name));
         $('tabs').querySelectorAll('a').forEach(link => link.setAttribute('aria-current', link.search === `?view=${tab}` ? 'page' : 'false'));
