@@ -6,6 +6,7 @@ import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
 import io.quorumlog.client.cli.election.ElectionCommand;
 import io.quorumlog.client.cli.log.LogCommands;
+import io.quorumlog.client.cli.machine.MachineCommand;
 import io.quorumlog.client.cli.outbox.OutboxCommand;
 import io.quorumlog.client.cli.queue.QueueCommand;
 import io.quorumlog.client.cli.session.Options;
@@ -95,6 +96,12 @@ public final class CliCommands {
                     .options(JSON)
                     .formatAfter(2)
                     .runs(ElectionCommand::run),
+            command("machine")
+                    .printsTable()
+                    .options(JSON)
+                    .quotedAsStreams()
+                    .formatAfter(2)
+                    .runs(MachineCommand::run),
             command("xpending").printsTable().options(JSON),
             command("xjobadd").printsTable().runs(StreamDispatch::send),
             command("xjobget").printsTable().runs(StreamDispatch::send),
