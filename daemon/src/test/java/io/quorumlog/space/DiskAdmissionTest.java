@@ -140,6 +140,25 @@ class DiskAdmissionTest {
         assertAllServe("XRANGE quiet - +");
     }
 
+    @Test
+    @Tag("slow")
+    void protectedStreamIsDeletedOnPurposeOnTheReserve() {
+        start("auto", 512, 512, 512);
+        write(100, BACKLOG + "v".repeat(1500));
+        write(1, "XPROTECT backlog ON");
+        cluster.members.forEach(each -> each.disk.fill());
+        start("auto", 512, 512, 512);
+        cluster.run(30_000);
+        assertTrue(leader.disk.isUsingReserve());
+        assertTrue(leader.ask("DEL backlog").contains("is protected"));
+
+        write(1, "XPROTECT backlog OFF");
+        write(1, "DEL backlog");
+
+        cluster.run(RECLAIM_MS);
+        write(50, BACKLOG);
+    }
+
     /** The monotonic clock counts from the boot. */
     @Test
     void writeWaitsForTheFirstDeletionSoonAfterABoot() {
