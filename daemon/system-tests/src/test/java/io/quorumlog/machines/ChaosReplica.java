@@ -7,6 +7,7 @@ import io.quorumlog.client.Lease;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
 import io.quorumlog.machines.Operation.Kind;
+import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,18 +17,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * A process that proposes, reads and competes for a lease, and prints each {@link Operation}. It gives up its lease for each
- * line of input, and exits with status 1 as soon as a replica or its candidate stops.
+ * A process that proposes, reads and competes for a lease, and prints each {@link Operation}. Each line of input is an
+ * {@link Order}. It exits with status 1 as soon as a replica or its candidate stops.
  */
 final class ChaosReplica {
     static final String FENCED_STREAM = "fenced";
-    static final String LOADED = "loaded a snapshot";
+    static final String NO_VERDICT = "no verdict for ";
+    static final String DEATH = "this proposer dies before its refusal";
+
+    enum Order {
+        /** It gives up its lease. */
+        RESIGN,
+        /** From now on, some of its commands fail in every version. */
+        FAIL,
+        /** It proposes a failing command, and exits inside its {@code apply}. */
+        DIE,
+        /** From now on, it proposes commands that only the old version rejects. */
+        DISPUTE
+    }
 
     private static final Duration LEASE = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -41,6 +56,9 @@ final class ChaosReplica {
     private static final int LONGEST_PAUSE_MS = 20;
     private static final int LONGEST_BURST = 4;
 
+    /** Each failing command makes all replicas rebuild their states. */
+    private static final int BURSTS_PER_FAILURE = 100;
+
     /** Two such commands do not fit one batch. */
     private static final int LARGE_BYTES = 100_000;
 
@@ -51,22 +69,25 @@ final class ChaosReplica {
     /** A replica sends one batch at a time. With one of their own, fenced proposals are in flight when a fault begins. */
     private final Replica<Journal> fencedReplica;
 
+    private final Set<OperationId> fatalCommands = ConcurrentHashMap.newKeySet();
     private volatile boolean isAskedToResign;
+    private volatile boolean mayFail;
 
-    private ChaosReplica(QuorumLogClient client, QuorumLogClient fencedClient, int process, long seed) {
+    private ChaosReplica(QuorumLogClient client, QuorumLogClient fencedClient, int process, int version, long seed) {
         this.process = process;
         random = new Random(seed);
-        fencedReplica = Replica.open(fencedClient, Journal.NAME, () -> new Journal(() -> {}));
-        replica = Replica.open(client, Journal.NAME, () -> new Journal(() -> System.out.println(LOADED)));
+        fencedReplica = Replica.open(fencedClient, Journal.NAME, () -> new Journal(version, _ -> {}));
+        replica = Replica.open(client, Journal.NAME, () -> new Journal(version, this::dieIfFatal));
     }
 
-    /** The arguments are the servers, the number of the process and a seed. */
+    /** The arguments are the servers, the number of the process, its version and a seed. */
     public static void main(String[] arguments) throws IOException {
         Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> exit(cause));
         QuorumLogClient client = connect(arguments[0], TIMEOUT);
         QuorumLogClient fencedClient = connect(arguments[0], FENCED_TIMEOUT);
         int process = Integer.parseInt(arguments[1]);
-        new ChaosReplica(client, fencedClient, process, Long.parseLong(arguments[2])).run(fencedClient);
+        int version = Integer.parseInt(arguments[2]);
+        new ChaosReplica(client, fencedClient, process, version, Long.parseLong(arguments[3])).run(fencedClient);
     }
 
     private static QuorumLogClient connect(String servers, Duration timeout) {
@@ -83,13 +104,37 @@ final class ChaosReplica {
         repeat(this::proposeBurst);
         repeat(this::read);
         repeat(this::readLocal);
+        repeat(_ -> reportMissingVerdict());
         Election election = Election.join(fencedClient, "chaos", "process-" + process, LEASE, this::hold);
         var unused = CompletableFuture.anyOf(replica.ended(), fencedReplica.ended(), election.ended())
                 .exceptionally(ChaosReplica::exit);
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        while (input.readLine() != null) {
-            isAskedToResign = true;
+        input.lines().map(Order::valueOf).forEach(this::obey);
+    }
+
+    private void obey(Order order) {
+        switch (order) {
+            case RESIGN -> isAskedToResign = true;
+            case FAIL -> mayFail = true;
+            case DIE -> repeat(recorder -> propose(Kind.FAIL, recorder, fatalCommands::add));
+            case DISPUTE -> repeat(recorder -> propose(Kind.DISPUTE, recorder, _ -> {}));
         }
+    }
+
+    private void propose(Kind kind, Recorder recorder, Consumer<OperationId> beforeSending) {
+        Operation operation = recorder.start(kind, Operation.UNFENCED);
+        beforeSending.accept(operation.id());
+        recorder.finish(operation, () -> Journal.result(replica.propose(Journal.command(operation, 0))));
+    }
+
+    private void dieIfFatal(OperationId command) {
+        if (fatalCommands.contains(command)) {
+            exit(new AssertionError(DEATH));
+        }
+    }
+
+    private void reportMissingVerdict() {
+        replica.health().failedCommand().ifPresent(command -> System.out.println(NO_VERDICT + command));
     }
 
     private void repeat(Consumer<Recorder> step) {
@@ -114,10 +159,12 @@ final class ChaosReplica {
 
     private void proposeBurst(Recorder recorder) {
         List<Runnable> waits = new ArrayList<>();
+        boolean hasFailures = mayFail && random.nextInt(BURSTS_PER_FAILURE) == 0;
         for (int left = 1 + random.nextInt(LONGEST_BURST); left > 0; left--) {
-            Operation operation = recorder.start(Kind.PROPOSE, Operation.UNFENCED);
+            Kind kind = hasFailures && random.nextBoolean() ? Kind.FAIL : Kind.PROPOSE;
+            Operation operation = recorder.start(kind, Operation.UNFENCED);
             int paddingBytes = random.nextInt(50) == 0 ? LARGE_BYTES : 0;
-            CompletableFuture<byte[]> result = replica.proposeAsync(Journal.command(operation.id(), paddingBytes));
+            CompletableFuture<byte[]> result = replica.proposeAsync(Journal.command(operation, paddingBytes));
             waits.add(() -> recorder.finish(operation, () -> Journal.result(result.join())));
         }
         waits.forEach(Runnable::run);
@@ -171,7 +218,7 @@ final class ChaosReplica {
     private JournalState write(Lease lease, Operation operation) {
         if (operation.kind() == Kind.PROPOSE) {
             // An uncertain proposal can stay pending for the whole timeout, which is too long to wait.
-            CompletableFuture<byte[]> result = fencedReplica.proposeAsync(Journal.command(operation.id(), 0), lease);
+            CompletableFuture<byte[]> result = fencedReplica.proposeAsync(Journal.command(operation, 0), lease);
             return Journal.result(
                     result.copy().orTimeout(LEASE.toSeconds(), TimeUnit.SECONDS).join());
         }

@@ -44,7 +44,7 @@ enum HolderFault {
                 yield network::heal;
             }
             case RESIGN -> {
-                holder.program().type("resign");
+                holder.order(ChaosReplica.Order.RESIGN);
                 yield () -> {};
             }
         };

@@ -3,6 +3,7 @@ package io.quorumlog.machines;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.StateMachine;
+import io.quorumlog.machines.Operation.Kind;
 import io.quorumlog.machines.Operation.OperationId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -10,27 +11,31 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A state machine that keeps the IDs of its commands, so that its final state shows their order after the log is trimmed. */
 final class Journal implements StateMachine {
     static final String NAME = "journal";
+    static final int OLD_VERSION = 1;
+    static final int NEW_VERSION = 2;
 
     /** Gives each snapshot several chunks, so that a fault can interrupt its upload. */
     private static final int PADDING_BYTES = 1 << 20;
 
-    private final Runnable onLoad;
+    private final int version;
+    private final Consumer<OperationId> onFailure;
     private final List<OperationId> commands = new ArrayList<>();
     private JournalState state = JournalState.EMPTY;
     private long latestMs;
-    private boolean isJustRestored;
 
-    /** @param onLoad runs at the first command after a restore, and therefore not for the trial of a new snapshot */
-    Journal(Runnable onLoad) {
-        this.onLoad = onLoad;
+    /** @param onFailure runs before {@code apply} throws */
+    Journal(int version, Consumer<OperationId> onFailure) {
+        this.version = version;
+        this.onFailure = onFailure;
     }
 
-    static byte[] command(OperationId id, int paddingBytes) {
-        return (id + " ".repeat(paddingBytes)).getBytes(UTF_8);
+    static byte[] command(Operation operation, int paddingBytes) {
+        return (operation.id() + " " + operation.kind() + " ".repeat(paddingBytes)).getBytes(UTF_8);
     }
 
     static JournalState result(byte[] bytes) {
@@ -46,16 +51,25 @@ final class Journal implements StateMachine {
     }
 
     @Override
+    public int version() {
+        return version;
+    }
+
+    /** A command changes the state before it throws, so any trace of it shows in all later results. */
+    @Override
     public byte[] apply(byte[] command, Instant time) {
         if (time.toEpochMilli() < latestMs) {
             throw new AssertionError("the time went back from " + Instant.ofEpochMilli(latestMs) + " to " + time);
         }
         latestMs = time.toEpochMilli();
-        if (isJustRestored) {
-            isJustRestored = false;
-            onLoad.run();
+        String[] words = new String(command, UTF_8).strip().split(" ", -1);
+        OperationId id = OperationId.parse(words[0]);
+        Kind kind = Kind.valueOf(words[1]);
+        add(id);
+        if (kind == Kind.FAIL || (kind == Kind.DISPUTE && version == OLD_VERSION)) {
+            onFailure.accept(id);
+            throw new IllegalArgumentException("version " + version + " rejects " + id);
         }
-        add(OperationId.parse(new String(command, UTF_8).strip()));
         return state.toString().getBytes(UTF_8);
     }
 
@@ -81,6 +95,5 @@ final class Journal implements StateMachine {
             add(OperationId.parse(in.readUTF()));
         }
         in.skipNBytes(PADDING_BYTES);
-        isJustRestored = true;
     }
 }

@@ -29,7 +29,7 @@ record Linearizability(Kind reads) implements Rule {
         }
 
         Map<Operation, Long> places = new HashMap<>();
-        for (Operation proposal : history.of(Kind.PROPOSE)) {
+        for (Operation proposal : history.of(Kind.PROPOSE, Kind.DISPUTE)) {
             JournalState result = results.get(proposal.id());
             if (result != null) {
                 places.put(proposal, 2L * result.length());

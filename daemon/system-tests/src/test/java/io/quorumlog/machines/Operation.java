@@ -13,6 +13,10 @@ record Operation(OperationId id, Kind kind, long token, long startNs, long endNs
 
     enum Kind {
         PROPOSE,
+        /** A proposal for which every version throws. */
+        FAIL,
+        /** A proposal for which only the old version throws. */
+        DISPUTE,
         READ,
         READ_LOCAL,
         /** A call of {@code Lease.add}. */
@@ -26,6 +30,8 @@ record Operation(OperationId id, Kind kind, long token, long startNs, long endNs
         /** The call threw {@code UncertainException}, or its result has not arrived. */
         UNCERTAIN,
         LEASE_LOST,
+        /** The call threw {@code CommandFailedException}. */
+        FAILED,
         /** The call threw another {@code QuorumLogException}. */
         REFUSED
     }

@@ -54,8 +54,12 @@ final class Program implements AutoCloseable {
         }
     }
 
+    boolean hasEnded() {
+        return reading.isDone();
+    }
+
     void assertRunning() {
-        if (reading.isDone()) {
+        if (hasEnded()) {
             reading.join();
             throw new AssertionError("a program has ended: " + errors());
         }

@@ -1,11 +1,13 @@
 package io.quorumlog.machines;
 
+import io.quorumlog.client.CommandFailedException;
 import io.quorumlog.client.LeaseLostException;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.machines.Operation.Kind;
 import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +16,8 @@ import java.util.function.Supplier;
 /** Prints the operations of one thread. A write is also printed before it starts, so that the test knows it after a kill. */
 final class Recorder {
     private static final AtomicInteger THREADS = new AtomicInteger();
+
+    private static final Set<Kind> WRITES = Set.of(Kind.PROPOSE, Kind.FAIL, Kind.DISPUTE, Kind.ADD);
 
     private final int process;
     private final int thread = THREADS.incrementAndGet();
@@ -26,7 +30,7 @@ final class Recorder {
     Operation start(Kind kind, long token) {
         Operation operation =
                 Operation.started(new OperationId(process, thread, ++calls), kind, token, System.nanoTime());
-        if (kind == Kind.PROPOSE || kind == Kind.ADD) {
+        if (WRITES.contains(kind)) {
             System.out.println(operation.toLine());
         }
         return operation;
@@ -52,6 +56,9 @@ final class Recorder {
         }
         if (cause instanceof LeaseLostException) {
             return Outcome.LEASE_LOST;
+        }
+        if (cause instanceof CommandFailedException) {
+            return Outcome.FAILED;
         }
         if (cause instanceof QuorumLogException) {
             return Outcome.REFUSED;

@@ -1,5 +1,8 @@
 package io.quorumlog.machines;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.machines.ChaosReplica.Order;
 import io.quorumlog.machines.Operation.Kind;
 import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.process.NetworkCluster;
@@ -11,7 +14,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -21,20 +23,24 @@ final class Replicas implements AutoCloseable {
 
     private static final int HEAP_MIB = 256;
 
-    /**
-     * One process.
-     *
-     * @param loads how many snapshots it has loaded
-     */
-    record Instance(int process, int machine, Program program, AtomicInteger loads) {}
+    /** One process. */
+    record Instance(int process, int machine, Program program) {
+        void order(Order order) {
+            program.type(order.name());
+        }
+    }
 
     private final NetworkCluster cluster;
     private final Random random;
+    private final Operator operator;
     private final List<Instance> started = new ArrayList<>();
     private final Map<Integer, Instance> byMachine = new TreeMap<>();
     private final Map<OperationId, Operation> operations = new ConcurrentHashMap<>();
 
-    Replicas(NetworkCluster cluster, Random random) {
+    private boolean isDeployed;
+
+    Replicas(NetworkCluster cluster, Random random, Operator operator) {
+        this.operator = operator;
         this.cluster = cluster;
         this.random = random;
     }
@@ -45,26 +51,44 @@ final class Replicas implements AutoCloseable {
         }
     }
 
+    /** Gives all machines but the first the new version, and lets commands fail from now on. A paused process thus never stops snapshots. */
+    void deploy() {
+        isDeployed = true;
+        oldRelease().order(Order.FAIL);
+        for (Instance instance : running().subList(1, COUNT)) {
+            kill(instance);
+            start(instance.machine());
+        }
+    }
+
+    /** Returns the process that keeps the old version. */
+    Instance oldRelease() {
+        return byMachine.get(cluster.size() + 1);
+    }
+
     void start(int machine) {
         int process = started.size();
+        boolean isNew = isDeployed && machine > cluster.size() + 1;
         ProcessBuilder builder = Program.builder(
                 ChaosReplica.class,
                 HEAP_MIB,
                 cluster.servers(),
                 Integer.toString(process),
+                Integer.toString(isNew ? Journal.NEW_VERSION : Journal.OLD_VERSION),
                 Long.toString(random.nextLong()));
         builder.command().addAll(0, cluster.network().on(machine));
-        AtomicInteger loads = new AtomicInteger();
-        Program program =
-                new Program(builder, cluster.directory().resolve("replica-" + process), line -> add(line, loads));
-        Instance instance = new Instance(process, machine, program, loads);
+        Program program = new Program(builder, cluster.directory().resolve("replica-" + process), this::add);
+        Instance instance = new Instance(process, machine, program);
         started.add(instance);
         byMachine.put(machine, instance);
+        if (isDeployed) {
+            instance.order(Order.FAIL);
+        }
     }
 
-    private void add(String line, AtomicInteger loads) {
-        if (line.equals(ChaosReplica.LOADED)) {
-            loads.incrementAndGet();
+    private void add(String line) {
+        if (line.startsWith(ChaosReplica.NO_VERDICT)) {
+            operator.onReport(line.substring(ChaosReplica.NO_VERDICT.length()));
         } else {
             Operation operation = Operation.parse(line);
             operations.put(operation.id(), operation);
@@ -75,6 +99,16 @@ final class Replicas implements AutoCloseable {
         instance.program().assertRunning();
         byMachine.remove(instance.machine());
         instance.program().close();
+    }
+
+    /** Gives an order that ends the process, and waits until it has ended for this reason. */
+    void endBy(Order order, Instance instance, String reason) {
+        instance.order(order);
+        byMachine.remove(instance.machine());
+        try (Program program = instance.program()) {
+            await("process " + instance.process() + " to end", program::hasEnded);
+            assertTrue(program.errors().contains(reason), program::errors);
+        }
     }
 
     List<Instance> running() {
@@ -112,10 +146,11 @@ final class Replicas implements AutoCloseable {
         await(what, () -> operations.values().stream().anyMatch(condition));
     }
 
-    /** Fails as soon as a process has ended by itself. */
+    /** Fails as soon as a process has ended by itself. Meanwhile, the operator acts, because any fault can stop a proposer before its refusal. */
     void await(String what, BooleanSupplier condition) {
         ProcessCluster.untilTrue(what, () -> {
             running().forEach(instance -> instance.program().assertRunning());
+            operator.act();
             return condition.getAsBoolean();
         });
     }

@@ -94,6 +94,17 @@ final class RulesTest {
         assertFinds(LINEARIZABLE, "a proposal has a wrong result", neverExisted, neverExisted);
     }
 
+    @Test
+    void onlyAFailingCommandFailsAndItLeavesNoTrace() {
+        write(A, Kind.FAIL, UNFENCED, 10, Outcome.FAILED);
+        write(B, Kind.DISPUTE, UNFENCED, 10, Outcome.FAILED);
+        assertFinds(new FailuresStayAlone());
+
+        commands = List.of(A);
+        write(SECOND_OF_A, Kind.PROPOSE, UNFENCED, 10, Outcome.FAILED);
+        assertFinds(new FailuresStayAlone(), "a failing command took effect", "a good command has failed");
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"PROPOSE", "ADD"})
     void acknowledgedWriteTakesEffectExactlyOnce(Kind kind) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.machines.ChaosReplica.Order;
 import io.quorumlog.machines.Operation.Kind;
 import io.quorumlog.machines.Operation.OperationId;
 import io.quorumlog.machines.Operation.Outcome;
@@ -25,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Replicas stay linearizable, and an election has one holder and fences the others, while snapshots trim the log. Each round
- * combines a {@link NodeFault} with a {@link HolderFault}, and lasts until another process writes under a higher token.
+ * Replicas stay linearizable, and an election has one holder and fences the others, while snapshots trim the log, two versions run
+ * side by side, and commands fail. Each round combines a {@link NodeFault} with a {@link HolderFault}, and lasts until another process writes under a higher token.
  */
 @Tag("faults")
 final class StateMachineChaosIT {
@@ -38,7 +39,8 @@ final class StateMachineChaosIT {
     final NetworkCluster cluster = new NetworkCluster(3).withClientMachines(Replicas.COUNT);
 
     private final Random random = new Random(SEED);
-    private final Replicas replicas = new Replicas(cluster, random);
+    private Operator operator;
+    private Replicas replicas;
 
     @Test
     void replicasAndElectionsKeepTheirGuarantees() {
@@ -48,14 +50,25 @@ final class StateMachineChaosIT {
         }
         cluster.startAll();
         cluster.awaitLevel(Level.NEWEST);
-        try (replicas;
-                QuorumLogClient client = QuorumLogClient.builder()
-                        .servers(cluster.servers())
-                        .timeout(ProcessCluster.PATIENCE)
-                        .build()) {
-            StoredMachine stored = new StoredMachine(client, Journal.NAME);
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(cluster.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build()) {
+            operator = new Operator(client);
+            replicas = new Replicas(cluster, random, operator);
+            run(new StoredMachine(client, Journal.NAME));
+        }
+    }
+
+    private void run(StoredMachine stored) {
+        try (Replicas _ = replicas) {
             replicas.startAll();
+            awaitRecovery();
+            provokeStaleLocalRead();
+            replicas.deploy();
             runRounds(stored);
+            killProposerBeforeItsRefusal();
+            stopOldReleaseByAnAcceptance();
             replicas.running().forEach(replicas::kill);
             check(history(stored));
         } catch (AssertionError | RuntimeException e) {
@@ -96,24 +109,15 @@ final class StateMachineChaosIT {
         }
         Operation hold = replicas.latestHold();
         Instance holder = replicas.started().get(hold.id().process());
-        int loads = holder.loads().get();
         Runnable healHolder = holderFault.inject(holder, replicas, cluster.network());
 
         awaitWritesOfSuccessor(hold.token());
-        if (holderFault == HolderFault.ISOLATE) {
-            awaitStaleLocalRead(holder);
-        }
-        boolean isOvertaken = holderFault == HolderFault.PAUSE || holderFault == HolderFault.DEAFEN;
-        if (isOvertaken) {
-            trimWholeLog(stored);
+        if (holderFault == HolderFault.PAUSE || holderFault == HolderFault.DEAFEN) {
+            trimWholeLog(stored); // The holder can then recover only by loading a snapshot.
         }
 
         healHolder.run();
         healNodes.run();
-        if (isOvertaken) {
-            replicas.await(
-                    "a running replica to load a snapshot", () -> holder.loads().get() > loads);
-        }
         if (holderFault != HolderFault.KILL) {
             awaitRefusedWrites(hold.token());
         }
@@ -139,14 +143,33 @@ final class StateMachineChaosIT {
         }
     }
 
-    /** The isolated replica can't know the other one's command, so its next local read is certain to be stale. */
-    private void awaitStaleLocalRead(Instance isolated) {
-        Instance other = replicas.running().stream()
-                .filter(instance -> instance.process() != isolated.process())
-                .findFirst()
-                .orElseThrow();
-        replicas.awaitNext(other, Kind.PROPOSE);
+    /**
+     * The isolated replica can't know the other one's command, so its next local read is certain to be stale. This comes before the
+     * deployment, because a replica that waits for an acceptance or rebuilds its state answers no read.
+     */
+    private void provokeStaleLocalRead() {
+        Instance isolated = replicas.running().getFirst();
+        cluster.network().isolate(isolated.machine());
+        replicas.awaitNext(replicas.running().getLast(), Kind.PROPOSE);
         replicas.awaitNext(isolated, Kind.READ_LOCAL);
+        cluster.network().heal();
+    }
+
+    /** Nobody else may refuse the command, so the other replicas wait until the operator does. */
+    private void killProposerBeforeItsRefusal() {
+        replicas.awaitOperation("a failure that its proposer has refused", write -> write.outcome() == Outcome.FAILED);
+        int settled = operator.settled();
+        Instance proposer = replicas.running().getLast();
+        replicas.endBy(Order.DIE, proposer, ChaosReplica.DEATH);
+        replicas.await("the operator's refusal", () -> operator.settled() > settled);
+        replicas.start(proposer.machine());
+        awaitRecovery();
+    }
+
+    /** The old release's refusals race with the new one's acceptances. The first acceptance that wins stops the old release. */
+    private void stopOldReleaseByAnAcceptance() {
+        replicas.endBy(Order.DISPUTE, replicas.oldRelease(), "which another version has accepted");
+        awaitRecovery();
     }
 
     /** Has snapshots replace all that the log holds now. */
@@ -181,7 +204,8 @@ final class StateMachineChaosIT {
         stored.forEachMessage(
                 ChaosReplica.FENCED_STREAM,
                 fields -> messages.add(OperationId.parse(StoredMachine.text(fields.get(1)))));
-        try (Replica<Journal> replica = Replica.open(stored.client(), Journal.NAME, () -> new Journal(() -> {}))) {
+        try (Replica<Journal> replica =
+                Replica.open(stored.client(), Journal.NAME, () -> new Journal(Journal.NEW_VERSION, _ -> {}))) {
             return new History(replicas.operations(), replica.read(Journal::commands), messages);
         }
     }
@@ -194,14 +218,16 @@ final class StateMachineChaosIT {
                         Collectors.counting()));
         long leases =
                 history.of(Kind.HOLD).stream().map(Operation::token).distinct().count();
-        int loads = replicas.started().stream()
-                .mapToInt(instance -> instance.loads().get())
-                .sum();
-        System.out.println("state machines: " + leases + " leases, " + loads + " loaded snapshots, " + counts);
+        System.out.println(
+                "state machines: " + leases + " leases, " + operator.settled() + " missing verdicts, " + counts);
 
         List<String> violations = new ArrayList<>();
-        for (Rule rule :
-                List.of(new WritesApplyOnce(), new Linearizability(Kind.READ), new OneHolder(), new Fencing())) {
+        for (Rule rule : List.of(
+                new WritesApplyOnce(),
+                new Linearizability(Kind.READ),
+                new FailuresStayAlone(),
+                new OneHolder(),
+                new Fencing())) {
             rule.violations(history).stream().limit(SHOWN_VIOLATIONS).forEach(violations::add);
         }
         assertEquals(List.of(), violations, "-Dseed=" + SEED);

@@ -1,5 +1,7 @@
 package io.quorumlog.machines;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
@@ -7,6 +9,8 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.process.ProcessCluster;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Looks at the streams of a state machine with plain commands, and waits through failovers. */
 record StoredMachine(QuorumLogClient client, String name) {
@@ -52,7 +56,12 @@ record StoredMachine(QuorumLogClient client, String name) {
 
     /** Adds a foreign message, which makes a snapshot due at once, and returns its ID. */
     MessageId requestSnapshot() {
-        return MessageId.parse(call("XADD", log(), "*", "foreign", "message"));
+        List<byte[][]> commands = List.of(words("XOWN", log()), words("XADD", log(), "*", "foreign", "message"));
+        return MessageId.parse(list(repeat(() -> client.transaction(commands))).getLast());
+    }
+
+    private static byte[][] words(String... words) {
+        return Stream.of(words).map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new);
     }
 
     /** Returns the size of the fields in all of the machine's streams, including any that it has forgotten to delete. */
@@ -81,10 +90,19 @@ record StoredMachine(QuorumLogClient client, String name) {
     }
 
     private Reply call(String... words) {
+        return repeat(() -> client.command(words));
+    }
+
+    private static Reply repeat(Supplier<Reply> request) {
         long endNs = System.nanoTime() + ProcessCluster.PATIENCE.toNanos();
         while (true) {
             try {
-                return client.command(words);
+                Reply reply = request.get();
+                // A transaction reports a failover in its reply.
+                if (!(reply instanceof Reply.Failure failure && failure.code().matches("UNCERTAIN|NOLEADER|NOTLEADER"))
+                        || System.nanoTime() - endNs > 0) {
+                    return reply;
+                }
             } catch (UnavailableException | UncertainException outage) {
                 if (System.nanoTime() - endNs > 0) {
                     throw outage;

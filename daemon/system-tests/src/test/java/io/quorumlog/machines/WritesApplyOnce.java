@@ -19,7 +19,7 @@ final class WritesApplyOnce implements Rule {
 
     @Override
     public void check(History history, Consumer<String> violations) {
-        checkOutcomes(history.of(Kind.PROPOSE), history.commands(), violations);
+        checkOutcomes(history.of(Kind.PROPOSE, Kind.DISPUTE), history.commands(), violations);
         checkOutcomes(history.of(Kind.ADD), history.messages(), violations);
         checkOrder(history.commands(), violations);
         checkOrder(history.messages(), violations);
