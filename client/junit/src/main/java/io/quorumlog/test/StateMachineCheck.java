@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It applies a list of commands to one instance, and to another with a snapshot and a restore after each command,
  * and compares their results. That finds a clock, a random number, a field that the snapshot leaves out, and state that
- * instances share, if they affect a result. It never compares the bytes of snapshots, which may vary.
+ * instances share, if they affect a result. It never compares the bytes of snapshots, which may vary. Each command follows
+ * a tick, if the machine asks for ticks.
  *
  * <p>A check takes at least a second, so that a clock which counts seconds has moved between the runs.
  */
@@ -150,11 +151,23 @@ public final class StateMachineCheck {
         private String apply(final M machine, final int index) {
             // Each two commands have the same time, as the commands of one batch do.
             final Instant time = FIRST_TIME.plus(TIME_STEP.multipliedBy(index / 2));
+            tick(machine, index);
             try {
                 return quote(machine.apply(commands.get(index).clone(), time));
             } catch (Exception e) {
                 throw new AssertionError(
-                        "apply has thrown at " + name(index) + ", which would stop a replica: " + e, e);
+                        "apply has thrown at " + name(index) + ", so that command would fail: " + e, e);
+            }
+        }
+
+        private void tick(final M machine, final int index) {
+            try {
+                if (machine.tickInterval() != null) {
+                    machine.tick();
+                }
+            } catch (RuntimeException e) {
+                throw new AssertionError(
+                        "tick has thrown before " + name(index) + ", which would stop a replica: " + e, e);
             }
         }
 
@@ -162,7 +175,7 @@ public final class StateMachineCheck {
             final M copy = factory.get();
             final int unread;
             try {
-                // A replica continues after its snapshot, so the first one must leave the state as it is.
+                // A replica may continue after its snapshot, so the first one must leave the state as it is.
                 snapshot(machine);
                 unread = restore(copy, snapshot(machine));
             } catch (IOException | RuntimeException e) {

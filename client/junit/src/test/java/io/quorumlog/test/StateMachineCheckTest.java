@@ -11,6 +11,7 @@ import io.quorumlog.client.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -216,6 +217,23 @@ final class StateMachineCheckTest {
                 assertFails("apply has thrown at command 1", () -> returning(time -> Integer.parseInt("many")));
 
         assertInstanceOf(NumberFormatException.class, failure.getCause());
+    }
+
+    @Test
+    void findsAFieldOfTheTicksThatTheSnapshotLeavesOut() {
+        assertFails("on a restored one", () -> new Store() {
+            private int ticks;
+
+            @Override
+            public Duration tickInterval() {
+                return Duration.ofSeconds(1);
+            }
+
+            @Override
+            public void tick() {
+                map.put("color", "tick " + ticks++);
+            }
+        });
     }
 
     @Test
