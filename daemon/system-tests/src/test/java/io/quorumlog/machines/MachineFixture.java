@@ -132,7 +132,12 @@ final class MachineFixture implements BeforeEachCallback, AfterEachCallback {
     /** Makes a running replica save a snapshot, and waits until that is stored and the log is trimmed. */
     void snapshot() {
         final List<String> before = ids(snapshots);
-        call("XADD", log, "*", "snapshot", "now");
+        try (RespClient node = cluster.get().client(1)) {
+            node.call("MULTI");
+            node.call("XOWN", log);
+            node.call("XADD", log, "*", "snapshot", "now");
+            node.call("EXEC");
+        }
         ProcessCluster.untilTrue("a snapshot", () -> {
             final List<String> now = ids(snapshots);
             return !now.equals(before) && now.size() == 2 && ids(log).get(0).equals(now.get(0));
