@@ -239,7 +239,7 @@ final class LogFollower<M extends StateMachine> {
         if (replica.view().machine() == null) {
             return;
         }
-        if (ticks.poll(state, System.nanoTime())) {
+        if (ticks.poll(state.tickInterval(), state.ticks(), System.nanoTime())) {
             contact.onTick(add(new MachineMessage.Tick(state.version, state.ticks() + 1)));
         }
         waitMs = ticks.waitMs(LONGEST_WAIT_MS, System.nanoTime());

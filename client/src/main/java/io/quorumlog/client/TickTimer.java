@@ -4,6 +4,7 @@ import io.quorumlog.client.internal.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says when a replica proposes the next tick. It measures from when this replica has applied the last one, so ticks never come faster to
@@ -20,11 +21,10 @@ final class TickTimer {
     private long dueNs;
     private boolean isProposed;
 
-    /** Returns whether the tick after the state's last one must be proposed now. */
-    boolean poll(final MachineState<?> state, final long nowNs) {
-        final Duration interval = state.tickInterval();
-        if (!isRunning || ticks != state.ticks()) {
-            ticks = state.ticks();
+    /** Returns whether the tick after the last applied one must be proposed now. */
+    boolean poll(final @Nullable Duration interval, final long appliedTicks, final long nowNs) {
+        if (!isRunning || ticks != appliedTicks) {
+            ticks = appliedTicks;
             startNs = nowNs;
             isProposed = false;
         }

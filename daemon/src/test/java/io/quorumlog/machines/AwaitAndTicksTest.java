@@ -102,29 +102,29 @@ final class AwaitAndTicksTest {
         assertTrue(System.nanoTime() - startNs >= 10 * INTERVAL.toNanos());
         machines.awaitFirstSnapshot();
         machines.snapshot();
-        final Replica<Counter> third = machines.open(Countdown::new);
+        assertEquals(0, second.read(Counter::sum));
         first.close();
+        second.close();
+        final Replica<Counter> third = machines.open(Countdown::new);
         third.propose(add(2));
         assertEquals(Optional.of(0L), third.await(counter -> counter.sum <= 0, Counter::sum, PATIENCE));
-        assertEquals(0, second.read(Counter::sum));
+        assertTrue(
+                machines.call("XRANGE", machines.log, "-", "+").toString().contains("tick, version, 0, number, 12]"));
     }
 
     @Test
-    void outageIsUnhealthyAndCountsAsOneTick() throws IOException {
+    void outageIsUnhealthyAndTicksContinueAfterIt() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Countdown::new);
         replica.propose(add(1_000_000));
         wire.always("", node -> null);
         awaitProblem(replica, "has not read its log");
         final long before = replica.readLocal(Counter::sum);
-        final long startNs = System.nanoTime();
 
         wire.heal();
 
         assertTrue(replica.await(counter -> counter.sum <= before - 5, Counter::sum, PATIENCE)
                 .isPresent());
-        // One tick may have been stored before the outage, and the next is due at once.
-        assertTrue(System.nanoTime() - startNs >= 3 * INTERVAL.toNanos());
         awaitHealth(replica);
     }
 

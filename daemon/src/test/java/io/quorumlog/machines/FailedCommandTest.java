@@ -91,7 +91,8 @@ final class FailedCommandTest {
         final Replica<Counter> first = machines.open(Strict::new);
         first.propose(add(1));
         machines.awaitFirstSnapshot();
-        for (int i = 0; i < 5; i++) {
+        // They take more than one read of the log.
+        for (int i = 0; i < 20; i++) {
             assertThrows(CommandFailedException.class, () -> first.propose(add(-1000)));
         }
         final AtomicInteger instances = new AtomicInteger();
