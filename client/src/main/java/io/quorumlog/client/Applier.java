@@ -253,7 +253,7 @@ final class Applier<M extends StateMachine> {
                 refusals.put(index, new CommandFailedException(causes.get(new CommandId(id, index))));
             }
         }
-        return refusals;
+        return Map.copyOf(refusals);
     }
 
     private boolean mayShow() {
