@@ -130,7 +130,8 @@ public final class ElectionAdmin {
 
     private static Status awaitExpiry(
             final ElectionStreams streams, final String name, final Consumer<Duration> onWait) {
-        final Status first = existing(streams, name);
+        // An import can leave only the stream of writes, which is protected too.
+        final Status first = streams.lastWrite().equals(StreamId.NONE) ? existing(streams, name) : streams.status();
         final Candidate holder = first.holder();
         if (holder == null || !first.isHeld()) {
             return first;

@@ -183,6 +183,16 @@ final class ElectionAdminTest {
     }
 
     @Test
+    void streamOfWritesIsDeletedEvenWithoutALease() {
+        machines.call("XADD", writes, "7-1", "quorumlog-election", 1);
+        machines.call("XPROTECT", writes, "ON");
+
+        ElectionAdmin.delete(NODE.client(), name, wait -> fail("there is no lease"));
+
+        assertEquals(0L, machines.call("EXISTS", machines.leases, writes));
+    }
+
+    @Test
     void electionWithALiveHolderIsNotDeleted() throws Exception {
         join("a", Duration.ofSeconds(10));
         final Lease lease = nextLease();

@@ -118,11 +118,25 @@ final class ElectionProcessIT {
         return isRunning.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
+    private Started candidate(final ExitingCandidate.Way way) throws IOException {
+        return start(Program.builder(ExitingCandidate.class, 64, CLUSTER.get().servers(), machines.name, way.name()));
+    }
+
+    @Test
+    void shutdownHookWaitsForWorkThatOutlastsItsLease() throws Exception {
+        final Started candidate = candidate(ExitingCandidate.Way.AFTER_SIGNAL);
+        candidate.line(0);
+
+        candidate.signal("TERM");
+
+        assertEquals("active\ndone\n", Started.read(candidate.assertExits(143).output()));
+        assertEquals(Optional.empty(), holder());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"WITH_HOOK", "WITHOUT_HOOK", "IN_AWAITED_THREAD"})
     void exitInTheWorkEndsTheProcess(final ExitingCandidate.Way way) throws Exception {
-        start(Program.builder(ExitingCandidate.class, 64, CLUSTER.get().servers(), machines.name, way.name()))
-                .assertExits(ExitingCandidate.STATUS);
+        candidate(way).assertExits(ExitingCandidate.STATUS);
 
         // Work that has not ended keeps its lease.
         assertEquals(way == ExitingCandidate.Way.IN_AWAITED_THREAD, holder().isPresent());

@@ -3,11 +3,13 @@ package io.quorumlog.machines;
 import io.quorumlog.client.Election;
 import io.quorumlog.client.QuorumLogClient;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** A candidate whose work calls {@code System.exit}. Its arguments are the servers, the election, and a {@link Way}. */
+/** A candidate whose JVM exits while it holds the lease. Its arguments are the servers, the election, and a {@link Way}. */
 @NullMarked
 public final class ExitingCandidate {
     static final int STATUS = 3;
@@ -16,7 +18,9 @@ public final class ExitingCandidate {
         WITH_HOOK,
         WITHOUT_HOOK,
         /** The work waits for a virtual thread that exits, and so never ends. */
-        IN_AWAITED_THREAD
+        IN_AWAITED_THREAD,
+        /** The work blocks for longer than its lease after a signal, which must not be taken for a deadlock. */
+        AFTER_SIGNAL
     }
 
     private ExitingCandidate() {}
@@ -28,9 +32,22 @@ public final class ExitingCandidate {
                 .timeout(Duration.ofMinutes(1))
                 .build();
         final CountDownLatch isReady = new CountDownLatch(1);
-        final Duration duration = way == Way.IN_AWAITED_THREAD ? Duration.ofSeconds(3) : Duration.ofHours(1);
+        final Duration duration = switch (way) {
+            case WITH_HOOK, WITHOUT_HOOK -> Duration.ofHours(1);
+            case IN_AWAITED_THREAD -> Duration.ofSeconds(3);
+            case AFTER_SIGNAL -> Duration.ofSeconds(6);
+        };
         final Election election = Election.join(client, args[1], "exiting", duration, lease -> {
             isReady.await();
+            if (way == Way.AFTER_SIGNAL) {
+                System.out.println("active");
+                lease.awaitLoss();
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, duration.toSeconds() + 2, TimeUnit.SECONDS)
+                        .get();
+                System.out.println("done");
+                return;
+            }
             if (way == Way.IN_AWAITED_THREAD) {
                 final Thread exiting = Thread.startVirtualThread(() -> System.exit(STATUS));
                 lease.awaitLoss();
