@@ -285,7 +285,7 @@ final class ElectionTest {
         final Semaphore end = new Semaphore(0);
         final Election active = join(machines.client(wire, PATIENCE), "a", BUSY_LEASE, lease -> {
             lease.awaitLoss();
-            end.acquire();
+            assertTrue(end.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS));
             lease.add(output, Map.of("cleanup", 1));
         });
         final Lease first = nextLease();
@@ -319,6 +319,7 @@ final class ElectionTest {
             interrupted.countDown();
             end.acquireUninterruptibly();
         });
+        machines.own(end::release);
         final Lease lease = nextLease();
         final CompletableFuture<Void> closing = closeInBackground(election);
         cleanup.awaitReached();
@@ -329,7 +330,6 @@ final class ElectionTest {
         closing.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         machines.awaitError("has not stopped");
         assertEquals(Duration.ZERO, lease.remaining());
-        end.release();
     }
 
     @Test
@@ -338,7 +338,10 @@ final class ElectionTest {
         final CompletableFuture<Election> own = new CompletableFuture<>();
 
         own.complete(join(
-                client, "a", BUSY_LEASE, lease -> closeInBackground(own.join()).join()));
+                client,
+                "a",
+                BUSY_LEASE,
+                lease -> closeInBackground(own.join()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS)));
 
         assertNull(own.join().ended().get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         machines.awaitError("seems to wait for the thread that has called close");
