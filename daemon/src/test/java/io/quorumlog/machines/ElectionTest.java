@@ -341,7 +341,9 @@ final class ElectionTest {
                 client,
                 "a",
                 BUSY_LEASE,
-                lease -> closeInBackground(own.join()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS)));
+                lease -> closeInBackground(own.join())
+                        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .join()));
 
         assertNull(own.join().ended().get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         machines.awaitError("seems to wait for the thread that has called close");
