@@ -1,8 +1,8 @@
 package io.quorumlog.job;
 
 import io.quorumlog.command.stream.Lookups;
-import io.quorumlog.command.stream.Protection;
 import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Protection;
 import io.quorumlog.stream.JobSettings;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.TableRoom;

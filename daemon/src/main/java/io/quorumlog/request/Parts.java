@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #perPosition} if its reply has a section for each position, such as each stream of an XREADGROUP.
  */
 public final class Parts {
+    /** How many streams one part of a DEL takes. */
+    public static final int MAX_KEYS = 128;
+
     /** Limits the changes per iteration, because each of them may search the log for an index node. */
     private static final int CHANGES_PER_SLICE = 128;
 

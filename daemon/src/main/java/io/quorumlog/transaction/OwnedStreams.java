@@ -1,8 +1,8 @@
 package io.quorumlog.transaction;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.stream.ProtectCommand;
 import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Protection;
 import io.quorumlog.request.Result;
 import io.quorumlog.stream.Streams;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class OwnedStreams {
                 if (!streams.find(name) || streams.writer().protection().isOn()) {
                     continue;
                 }
-                final CommandError obstacle = ProtectCommand.obstacle(streams);
+                final CommandError obstacle = Protection.obstacle(streams);
                 if (obstacle != null) {
                     return result.error(obstacle);
                 }

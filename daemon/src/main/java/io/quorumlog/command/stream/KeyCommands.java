@@ -7,6 +7,8 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Parts;
+import io.quorumlog.request.Protection;
 import io.quorumlog.request.Result;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
@@ -17,7 +19,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class KeyCommands {
     private static final byte[] STREAM = "stream".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NONE = "none".getBytes(StandardCharsets.US_ASCII);
-    static final int KEYS_PER_PART = 128;
 
     private KeyCommands() {}
 
@@ -46,15 +47,15 @@ public final class KeyCommands {
     /** DEL and UNLINK. A request with many keys runs in parts. */
     public static final class Delete implements Handler {
         private final DirectBuffer[] names =
-                Stream.generate(UnsafeBuffer::new).limit(KEYS_PER_PART).toArray(DirectBuffer[]::new);
-        private final boolean[] existed = new boolean[KEYS_PER_PART];
+                Stream.generate(UnsafeBuffer::new).limit(Parts.MAX_KEYS).toArray(DirectBuffer[]::new);
+        private final boolean[] existed = new boolean[Parts.MAX_KEYS];
 
         @Override
         public Result apply(final Request request, final Call call, final Result result) {
             final ArgumentCursor rest =
                     call.arguments(request, Math.max(1, call.parts().position()));
             int count = 0;
-            while (rest.hasNext() && count < KEYS_PER_PART) {
+            while (rest.hasNext() && count < Parts.MAX_KEYS) {
                 final int at = rest.skip();
                 names[count++].wrap(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
             }

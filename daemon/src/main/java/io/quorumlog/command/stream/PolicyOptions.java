@@ -7,6 +7,7 @@ import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Protection;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Streams;

@@ -1,11 +1,12 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.DiskUse;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.request.Call;
-import io.quorumlog.request.CommandError;
 import io.quorumlog.stream.ProtectedStreams;
+import io.quorumlog.stream.StreamSettings;
 import io.quorumlog.stream.Streams;
 import java.util.EnumSet;
 import java.util.Set;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the writes to protected streams. It allocates only if a request names one. Its errors abort a transaction. */
+/** The rules of protected streams. Checking a write allocates only if it names one. The errors abort a transaction. */
 public final class Protection {
     /** Even an owner can't add a group or a setting, because the leader would then change the stream without a request. */
     private static final Set<Command> FOR_OWNERS = EnumSet.of(
@@ -58,7 +59,7 @@ public final class Protection {
             case ALL ->
                 resumed == 0
                         ? refusal(request, 1, count, call, owned)
-                        : refusal(request, resumed, Math.min(count, resumed + KeyCommands.KEYS_PER_PART), call, owned);
+                        : refusal(request, resumed, Math.min(count, resumed + Parts.MAX_KEYS), call, owned);
         };
     }
 
@@ -86,7 +87,7 @@ public final class Protection {
     }
 
     /** Returns the error for FLUSHALL or FLUSHDB if any stream is protected; otherwise null. */
-    static @Nullable CommandError flushError(final Command command, final Streams streams) {
+    public static @Nullable CommandError flushError(final Command command, final Streams streams) {
         if (streams.writer().protection().isEmpty()) {
             return null;
         }
@@ -95,12 +96,44 @@ public final class Protection {
                 + " FORCE deletes all streams, including protected ones");
     }
 
+    /**
+     * Returns why the selected stream can't become protected, or null. No setting may reach a protected stream, so that the leader's
+     * background tasks need no check. It searches all groups and schedules, and the stream stays selected.
+     */
+    public static @Nullable CommandError obstacle(final Streams streams) {
+        final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
+        final String reason = otherWriter(name, streams);
+        streams.find(name);
+        return reason == null ? null : cannotProtect(name.byteArray(), reason);
+    }
+
+    private static @Nullable String otherWriter(final UnsafeBuffer name, final Streams streams) {
+        if (streams.jobSettings().find(jobs -> jobs.streams().contains(name)) != null) {
+            return "belongs to a queue with tracked jobs; first turn that queue's JOBS off with XCFGSET";
+        }
+        if (streams.groups().hasAny()) {
+            return "has a consumer group; first send XGROUP DESTROY";
+        }
+        final StreamSettings settings = StreamSettings.of(streams);
+        if (settings.maxAgeMs() > 0 || settings.countLimit().isOn() || settings.schedule() != null) {
+            return "has MAXAGE, KEEPLAST, TRIMACKED or SCHEDULE; first remove that setting with XCFGSET";
+        }
+        return streams.groups().isDeadLetterStream(name) || streams.schedules().isTarget(name)
+                ? "receives the dead letters or the scheduled messages of another stream; first give that one another target"
+                : null;
+    }
+
+    public static CommandError cannotProtect(final byte[] name, final String reason) {
+        return CommandError.aborting(
+                "ERR the stream '" + new String(name, UTF_8) + "' can't be protected, because it " + reason);
+    }
+
     private static String isProtected(final byte[] name) {
-        return "ERR the stream '" + Lookups.text(name) + "' is protected";
+        return "ERR the stream '" + new String(name, UTF_8) + "' is protected";
     }
 
     private static String remedy(final byte[] name) {
-        final Matcher parts = LIBRARY_NAME.matcher(Lookups.text(name));
+        final Matcher parts = LIBRARY_NAME.matcher(new String(name, UTF_8));
         return parts.matches()
                 ? "to delete the whole " + parts.group(1) + " on purpose, use the CLI's command '" + parts.group(1)
                         + " delete " + parts.group(2) + "'"
