@@ -178,18 +178,23 @@ final class MachineState<M extends StateMachine> {
                 final byte[] result = machine.apply(batch.commands().get(index), time);
                 // The array may belong to the state, which the next command can change.
                 results.add(result == null ? null : result.clone());
+                // An invalid interval must fail only the command that has led to it.
+                tickInterval = askTickInterval(machine);
             } catch (Exception e) {
                 throw new ApplyException(new CommandId(id, index), e);
             }
         }
-        tickInterval = askTickInterval(machine);
         return results;
     }
 
     private void applyTick(final MachineMessage.Tick tick) {
         bytesSinceMark += MESSAGE_OVERHEAD;
-        if (tick.number() == ticks + 1) {
-            ticks++;
+        if (tick.number() != ticks + 1) {
+            return;
+        }
+        ticks++;
+        // A command can end the ticks while one is in flight.
+        if (tickInterval != null) {
             machine.tick();
             tickInterval = askTickInterval(machine);
         }

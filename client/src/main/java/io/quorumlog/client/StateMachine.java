@@ -39,14 +39,17 @@ public interface StateMachine {
         return 0;
     }
 
-    /** Returns the least time between two ticks, which must be positive, or null while the state needs no ticks. */
+    /**
+     * Returns the least time between two ticks, or null while the state needs no ticks. It must depend only on the state, and is called after
+     * each command. If it throws then, or returns a time that is not positive, that command fails.
+     */
     default @Nullable Duration tickInterval() {
         return null;
     }
 
     /**
-     * Lets time pass. An outage of any length counts as one tick. It must be deterministic like {@link #apply}, but an exception stops the
-     * replica.
+     * Lets time pass, and is never called while {@link #tickInterval} is null. An outage of any length counts as one tick. It must be
+     * deterministic like {@link #apply}, but an exception stops the replica.
      */
     default void tick() {}
 }

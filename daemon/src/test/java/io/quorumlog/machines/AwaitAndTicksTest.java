@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.CommandFailedException;
 import io.quorumlog.client.Replica;
 import io.quorumlog.libraries.Wire;
 import io.quorumlog.node.InProcessNode;
@@ -126,6 +127,45 @@ final class AwaitAndTicksTest {
         assertTrue(replica.await(counter -> counter.sum <= before - 5, Counter::sum, PATIENCE)
                 .isPresent());
         awaitHealth(replica);
+    }
+
+    @Test
+    void tickThatArrivesAfterTheStateHasEndedItsTicksIsSkipped() throws IOException {
+        final Wire wire = machines.wire();
+        final Replica<Counter> writer = machines.open(() -> new Countdown() {
+            @Override
+            public @Nullable Duration tickInterval() {
+                return sum > 0 ? Duration.ofDays(1) : null;
+            }
+        });
+        final Wire.Gate ticking =
+                InProcessFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 2 kind tick");
+        machines.open(machines.client(wire, PATIENCE), Countdown::new);
+        writer.propose(add(1));
+        ticking.awaitReached();
+
+        writer.propose(add(-1));
+        ticking.open();
+
+        untilTrue(
+                "the late tick",
+                () -> machines.call("XRANGE", machines.log, "-", "+").toString().contains("kind, tick"));
+        assertEquals(0, writer.read(Counter::sum));
+    }
+
+    @Test
+    void commandThatLeadsToAnInvalidIntervalFailsAlone() {
+        final Replica<Counter> replica = machines.open(() -> new Counter() {
+            @Override
+            public Duration tickInterval() {
+                return Duration.ofDays(1 + sum);
+            }
+        });
+
+        assertThrows(CommandFailedException.class, () -> replica.propose(add(-1)));
+
+        replica.propose(add(1));
+        assertEquals(1, replica.read(Counter::sum));
     }
 
     @Test
