@@ -299,8 +299,8 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
 
     /**
      * Makes this replica's state that of all replicas: it saves a snapshot without comparing results, and all replicas load it. Call it on
-     * the replica that is right after a mismatch, or after a release that changes results on purpose. It works on a replica that has
-     * diverged, whose queries wait while it writes the snapshot. It trims nothing.
+     * the replica that is right after a mismatch, or after a release that changes results on purpose. It also works on a replica that has
+     * diverged, and trims nothing. Queries wait while their replica writes or loads the snapshot.
      *
      * @throws UnavailableException if the snapshot can't begin within the timeout, as in an outage, or while a failed command has no verdict
      * @throws UncertainException if the thread is interrupted, or the cluster fails afterward; the snapshot may still be stored

@@ -225,8 +225,9 @@ final class ReplicaState<M extends StateMachine> {
         }
         return this + " is read-only, because apply has thrown " + failed.cause() + " for the command "
                 + failed.command()
-                + ", which has no verdict. If another version can apply it, deploy that here. If its proposer has died, run"
-                + " 'quorumlog-client machine refuse " + name + " " + failed.command() + "'";
+                + ", which has no verdict. If any version can apply it, it may have been confirmed, so deploy that version here."
+                + " Only if none can, and its proposer has died, run 'quorumlog-client machine refuse " + name + " "
+                + failed.command() + "'";
     }
 
     /** Adds the problems of the state to the others. */
