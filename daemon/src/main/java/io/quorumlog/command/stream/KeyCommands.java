@@ -3,9 +3,12 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
+import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Errors;
 import io.quorumlog.request.Handler;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Parts;
+import io.quorumlog.request.Protection;
 import io.quorumlog.request.Result;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
@@ -16,7 +19,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class KeyCommands {
     private static final byte[] STREAM = "stream".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NONE = "none".getBytes(StandardCharsets.US_ASCII);
-    private static final int KEYS_PER_PART = 128;
 
     private KeyCommands() {}
 
@@ -45,15 +47,15 @@ public final class KeyCommands {
     /** DEL and UNLINK. A request with many keys runs in parts. */
     public static final class Delete implements Handler {
         private final DirectBuffer[] names =
-                Stream.generate(UnsafeBuffer::new).limit(KEYS_PER_PART).toArray(DirectBuffer[]::new);
-        private final boolean[] existed = new boolean[KEYS_PER_PART];
+                Stream.generate(UnsafeBuffer::new).limit(Parts.MAX_KEYS).toArray(DirectBuffer[]::new);
+        private final boolean[] existed = new boolean[Parts.MAX_KEYS];
 
         @Override
         public Result apply(final Request request, final Call call, final Result result) {
             final ArgumentCursor rest =
                     call.arguments(request, Math.max(1, call.parts().position()));
             int count = 0;
-            while (rest.hasNext() && count < KEYS_PER_PART) {
+            while (rest.hasNext() && count < Parts.MAX_KEYS) {
                 final int at = rest.skip();
                 names[count++].wrap(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
             }
@@ -73,16 +75,23 @@ public final class KeyCommands {
 
     /** FLUSHDB and FLUSHALL. */
     public static final class Flush implements Handler {
+        private boolean isForced;
+
         @Override
         public void parse(final ArgumentCursor arguments) {
             if (!arguments.accept(Keyword.ASYNC)) {
                 arguments.accept(Keyword.SYNC);
             }
+            isForced = arguments.accept(Keyword.FORCE);
             arguments.require(!arguments.hasNext(), Errors.SYNTAX);
         }
 
         @Override
         public Result apply(final Request request, final Call call, final Result result) {
+            final CommandError refusal = isForced ? null : Protection.flushError(request.command(), call.streams());
+            if (refusal != null) {
+                return result.error(refusal);
+            }
             return result.ok()
                     .audited(request.command().name())
                     .changed(call.streams().writer().deleteAll());

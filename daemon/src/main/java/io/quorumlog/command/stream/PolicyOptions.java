@@ -7,6 +7,7 @@ import io.quorumlog.request.ArgumentCursor;
 import io.quorumlog.request.Call;
 import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Protection;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.StreamAccess;
 import io.quorumlog.stream.Streams;
@@ -141,7 +142,7 @@ public final class PolicyOptions {
         if (error != null) {
             return result.error(error);
         }
-        final CommandError reserved = target == null ? null : Lookups.outcomesError(new UnsafeBuffer(target), streams);
+        final CommandError reserved = target == null ? null : targetError(new UnsafeBuffer(target), streams);
         if (reserved != null) {
             return result.error(reserved);
         }
@@ -154,6 +155,11 @@ public final class PolicyOptions {
         call.wakeReaders(key);
         return result.ok()
                 .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));
+    }
+
+    private static @Nullable CommandError targetError(final UnsafeBuffer name, final Streams streams) {
+        final CommandError isProtected = Protection.targetError(name, streams);
+        return isProtected == null ? Lookups.outcomesError(name, streams) : isProtected;
     }
 
     /** Returns the reply that describes the selected group's policy. */

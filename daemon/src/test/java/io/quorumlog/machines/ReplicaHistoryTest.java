@@ -1,9 +1,10 @@
 package io.quorumlog.machines;
 
+import static io.quorumlog.Waiting.PATIENCE;
+import static io.quorumlog.Waiting.untilTrue;
 import static io.quorumlog.machines.Counter.add;
 import static io.quorumlog.machines.Counter.sumOf;
-import static io.quorumlog.machines.MachineFixture.PATIENCE;
-import static io.quorumlog.machines.MachineFixture.failureOf;
+import static io.quorumlog.machines.InProcessFixture.failureOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,8 +18,7 @@ import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.libraries.Wire;
-import io.quorumlog.process.ProcessCluster;
-import io.quorumlog.process.SharedCluster;
+import io.quorumlog.node.InProcessNode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -32,14 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Snapshots, and what replicas do if their log is trimmed, damaged or replaced. */
-@Tag("slow")
 @NullMarked
-final class ReplicaHistoryIT {
+final class ReplicaHistoryTest {
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(1);
+    static final InProcessNode NODE = new InProcessNode();
 
     @RegisterExtension
-    final MachineFixture machines = new MachineFixture(CLUSTER);
+    final InProcessFixture machines = new InProcessFixture(NODE);
 
     /** Returns a replica with the sum 1, whose first snapshot is stored. */
     private Replica<Counter> started() {
@@ -58,7 +57,7 @@ final class ReplicaHistoryIT {
         final Replica<Counter> ahead = started();
         final Wire wire = machines.wire();
         final Replica<Counter> lagging = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
         for (int i = 0; i < 2; i++) {
             ahead.propose(add(10));
@@ -85,13 +84,13 @@ final class ReplicaHistoryIT {
         final Wire wire = machines.wire();
         final Replica<Counter> replica = machines.open(machines.client(wire, PATIENCE), Counter::new);
         final Wire.Gate mark =
-                MachineFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
+                InProcessFixture.holdBack(wire, "XADD " + machines.log + " * quorumlog-machine 1 kind mark");
         replica.propose(add(1));
         mark.awaitReached();
 
         final Thread closer = new Thread(replica::close);
         closer.start();
-        ProcessCluster.untilTrue("the closer's wait or end", () -> closer.getState() != Thread.State.RUNNABLE);
+        untilTrue("the closer's wait or end", () -> closer.getState() != Thread.State.RUNNABLE);
         mark.open();
 
         assertNull(replica.ended().join());
@@ -107,8 +106,8 @@ final class ReplicaHistoryIT {
         final byte[] data = lastValueOf(machines.client().command("XRANGE", chunks, "-", "+"));
         // Only the checksum can show this change, which is to the sum.
         data[data.length - 1]++;
-        machines.call("DEL", chunks);
-        machines.call("XADD", chunks, "0-1", "data", data);
+        machines.callAsOwner("DEL", chunks);
+        machines.callAsOwner("XADD", chunks, "0-1", "data", data);
 
         assertEquals(11, machines.open().read(Counter::sum));
         machines.awaitError("can't restore the snapshot");
@@ -135,6 +134,7 @@ final class ReplicaHistoryIT {
     }
 
     @Test
+    @Tag("slow")
     void deletedMessageIsRepairedEvenIfTheFirstSnapshotFails() {
         final AtomicInteger failuresLeft = new AtomicInteger();
         final Replica<Counter> replica = machines.open(machines.client(), () -> new Counter() {
@@ -153,10 +153,10 @@ final class ReplicaHistoryIT {
         replica.propose(add(100));
 
         failuresLeft.set(1);
-        machines.call("XDEL", machines.log, ids.get(ids.size() - 1));
+        machines.callAsOwner("XDEL", machines.log, ids.get(ids.size() - 1));
 
         machines.awaitError("planted");
-        ProcessCluster.untilTrue("the repair", () -> machines.length(machines.snapshots) == 2);
+        untilTrue("the repair", () -> machines.length(machines.snapshots) == 2);
         assertEquals(111, machines.open().read(Counter::sum));
     }
 
@@ -165,18 +165,18 @@ final class ReplicaHistoryIT {
         final Replica<Counter> ahead = started();
         final Wire wire = machines.wire();
         final Replica<Counter> lagging = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
         ahead.propose(add(10));
         ahead.propose(add(100));
         ahead.close();
         final List<String> ids = machines.ids(machines.log);
 
-        machines.call("XDEL", machines.log, ids.get(ids.size() - 2));
+        machines.callAsOwner("XDEL", machines.log, ids.get(ids.size() - 2));
         reads.open();
 
         assertInstanceOf(HistoryChangedException.class, failureOf(lagging.ended()));
-        final IllegalStateException refusal = assertThrows(IllegalStateException.class, machines::open);
+        final IllegalStateException refusal = assertThrows(IllegalStateException.class, () -> machines.open());
         assertInstanceOf(HistoryChangedException.class, refusal.getCause());
     }
 
@@ -184,11 +184,11 @@ final class ReplicaHistoryIT {
     void logThatIsDeletedAloneIsNotCreatedAgain() {
         final Replica<Counter> replica = started();
 
-        machines.call("DEL", machines.log);
+        machines.callAsOwner("DEL", machines.log);
 
         assertThrows(IllegalStateException.class, () -> replica.read(Counter::sum));
         assertInstanceOf(HistoryChangedException.class, failureOf(replica.ended()));
-        assertThrows(IllegalStateException.class, machines::open);
+        assertThrows(IllegalStateException.class, () -> machines.open());
         assertEquals(0L, machines.call("EXISTS", machines.log));
     }
 
@@ -197,9 +197,10 @@ final class ReplicaHistoryIT {
         started().close();
         final Wire wire = machines.wire();
         final Replica<Counter> old = machines.open(machines.client(wire, PATIENCE), Counter::new);
-        final Wire.Gate reads = MachineFixture.holdBack(wire, "XREAD");
+        final Wire.Gate reads = InProcessFixture.holdBack(wire, "XREAD");
         reads.awaitReached();
-        machines.call("DEL", machines.log, machines.snapshots);
+        machines.callAsOwner("DEL", machines.snapshots);
+        machines.callAsOwner("DEL", machines.log);
         final Replica<Counter> fresh = started();
 
         final CompletableFuture<byte @Nullable []> result = old.proposeAsync(add(100));
@@ -216,7 +217,7 @@ final class ReplicaHistoryIT {
     void newerFormatStopsTheReplica() {
         final Replica<Counter> replica = started();
 
-        machines.call("XADD", machines.log, "*", "quorumlog-machine", 2, "kind", "commands");
+        machines.callAsOwner("XADD", machines.log, "*", "quorumlog-machine", 3, "kind", "commands");
 
         assertTrue(String.valueOf(failureOf(replica.ended()).getMessage()).contains("newer quorumlog-client"));
     }
