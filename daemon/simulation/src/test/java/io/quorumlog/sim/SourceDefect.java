@@ -1933,6 +1933,14 @@ enum SourceDefect implements KnownMistake {
             "job/EarlierJobs.java",
             "position < serialLimit",
             "true"),
+    SUCCESSOR_OF_A_CANCELED_JOB(
+            "71",
+            "AFTER adds a job although the one that it names is canceled",
+            Mix.of(TRACKED_JOBS),
+            Set.of("KeysAreHeldByJobs"),
+            "job/Submission.java",
+            "job.state() == JobState.CANCELED",
+            "false"),
     PROGRESS_THAT_DIES_WITH_ITS_JOB(
             "71",
             "a dead job loses its progress",
