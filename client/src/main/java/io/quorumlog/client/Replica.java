@@ -339,14 +339,20 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
     }
 
     /**
-     * Waits up to one second for pending proposals, and up to the timeout for a snapshot that this replica is saving. Proposals that are
-     * still pending then fail. In a callback or a query, it does not wait. Calling it again has no effect.
+     * Waits up to one second for pending proposals. It waits up to the timeout for them once any command has failed, and for a snapshot that
+     * this replica is saving. Proposals that are still pending then fail. In a callback or a query, it does not wait. Calling it again has
+     * no effect.
      */
     @Override
     public void close() {
         if (state.isRunning() && !LibraryThread.isCurrent(LibraryThread.SHARED_OWNER) && !state.isInsideMachine()) {
             proposals.awaitPending(Deadlines.after(CLOSING_WAIT));
-            saver.close(link.deadlineNs());
+            final long endNs = link.deadlineNs();
+            // A rebuild can take longer, and a failed command that is left without its refusal blocks all replicas.
+            if (state.hasHadFailedCommand()) {
+                proposals.awaitPending(endNs);
+            }
+            saver.close(endNs);
         }
         state.close();
     }

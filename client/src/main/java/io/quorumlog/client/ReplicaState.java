@@ -45,6 +45,7 @@ final class ReplicaState<M extends StateMachine> {
     /** The size of what the replica has loaded while it opened, or -1 until it has. */
     private volatile long openedBytes = -1;
 
+    private volatile boolean hasHadFailedCommand;
     private volatile @Nullable String stopReason;
     private volatile @Nullable Throwable failure;
 
@@ -102,6 +103,9 @@ final class ReplicaState<M extends StateMachine> {
         if (isWaiting(next) && !isWaiting(view)) {
             waitingSinceNs = System.nanoTime();
         }
+        if (next.failure() != null) {
+            hasHadFailedCommand = true;
+        }
         view = next;
         changes++;
         notifyAll();
@@ -109,6 +113,10 @@ final class ReplicaState<M extends StateMachine> {
 
     private static boolean isWaiting(final Applier.View<?> view) {
         return view.machine() == null || view.failure() != null;
+    }
+
+    boolean hasHadFailedCommand() {
+        return hasHadFailedCommand;
     }
 
     boolean isOpen() {

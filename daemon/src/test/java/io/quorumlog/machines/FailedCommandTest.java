@@ -163,6 +163,22 @@ final class FailedCommandTest {
     }
 
     @Test
+    void closingWaitsForTheRefusalsThatOnlyThisReplicaCanWrite() throws Exception {
+        final Wire wire = machines.wire();
+        final Replica<Counter> closing = machines.open(machines.client(wire, PATIENCE), Strict::new);
+        final Wire.Gate refusing = InProcessFixture.holdBack(wire, refusal);
+        final CompletableFuture<byte @Nullable []> result = closing.proposeAsync(add(-1));
+        refusing.awaitReached();
+
+        // Other pending proposals get only one second.
+        assertFalse(Thread.ofPlatform().start(closing::close).join(Duration.ofMillis(1500)));
+        refusing.open();
+
+        assertInstanceOf(CommandFailedException.class, failureOf(result));
+        assertEquals(1, sumOf(machines.open(Strict::new).propose(add(1))));
+    }
+
+    @Test
     void operatorRefusesTheCommandOfADeadProposer() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> dying = machines.open(machines.client(wire, PATIENCE), Strict::new);
@@ -171,7 +187,10 @@ final class FailedCommandTest {
         wire.always(refusal, node -> null);
         final CompletableFuture<byte @Nullable []> lost = dying.proposeAsync(add(-1000));
         untilTrue("the attempt to refuse", () -> !wire.requests(refusal).isEmpty());
+        // An interrupted thread closes without waiting for the refusal.
+        Thread.currentThread().interrupt();
         dying.close();
+        assertTrue(Thread.interrupted());
 
         final Replica<Counter> waiting = machines.open(Strict::new);
         final CompletableFuture<byte @Nullable []> held = waiting.proposeAsync(add(10));
