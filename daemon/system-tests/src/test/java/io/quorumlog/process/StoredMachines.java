@@ -12,6 +12,7 @@ import io.quorumlog.client.Election;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
 import io.quorumlog.client.StateMachine;
+import io.quorumlog.codec.record.Level;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -49,6 +50,9 @@ final class StoredMachines {
     }
 
     static void assertReplicaAndElectionContinue(ProcessCluster nodes) throws Exception {
+        // The library writes only at the level that has protected streams.
+        call(nodes, 1, "LEVEL " + Level.NEWEST);
+        nodes.awaitLevel(Level.NEWEST);
         try (QuorumLogClient client = QuorumLogClient.builder()
                 .servers(nodes.servers())
                 .timeout(ProcessCluster.PATIENCE)
