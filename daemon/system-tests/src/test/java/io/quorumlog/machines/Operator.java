@@ -7,15 +7,16 @@ import io.quorumlog.client.UncertainException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Refuses each failed command for which a replica's health check says that no verdict comes. */
 final class Operator {
-    private final QuorumLogClient client;
+    private final Supplier<QuorumLogClient> connector;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final Set<String> settled = new HashSet<>();
 
-    Operator(QuorumLogClient client) {
-        this.client = client;
+    Operator(Supplier<QuorumLogClient> connector) {
+        this.connector = connector;
     }
 
     /** Any thread may call it. */
@@ -38,7 +39,7 @@ final class Operator {
 
     /** Returns false during an outage. */
     private boolean refuse(String command) {
-        try {
+        try (QuorumLogClient client = connector.get()) {
             Replica.refuse(client, Journal.NAME, command);
         } catch (UnavailableException | UncertainException outage) {
             return false;

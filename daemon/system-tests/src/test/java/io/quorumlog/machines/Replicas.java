@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,7 +64,7 @@ final class Replicas implements AutoCloseable {
 
     /** Returns the process that keeps the old version. */
     Instance oldRelease() {
-        return byMachine.get(cluster.size() + 1);
+        return Objects.requireNonNull(byMachine.get(cluster.size() + 1));
     }
 
     void start(int machine) {

@@ -39,8 +39,8 @@ final class StateMachineChaosIT {
     final NetworkCluster cluster = new NetworkCluster(3).withClientMachines(Replicas.COUNT);
 
     private final Random random = new Random(SEED);
-    private Operator operator;
-    private Replicas replicas;
+    private final Operator operator = new Operator(this::connect);
+    private final Replicas replicas = new Replicas(cluster, random, operator);
 
     @Test
     void replicasAndElectionsKeepTheirGuarantees() {
@@ -50,18 +50,9 @@ final class StateMachineChaosIT {
         }
         cluster.startAll();
         cluster.awaitLevel(Level.NEWEST);
-        try (QuorumLogClient client = QuorumLogClient.builder()
-                .servers(cluster.servers())
-                .timeout(ProcessCluster.PATIENCE)
-                .build()) {
-            operator = new Operator(client);
-            replicas = new Replicas(cluster, random, operator);
-            run(new StoredMachine(client, Journal.NAME));
-        }
-    }
-
-    private void run(StoredMachine stored) {
-        try (Replicas _ = replicas) {
+        try (replicas;
+                QuorumLogClient client = connect()) {
+            StoredMachine stored = new StoredMachine(client, Journal.NAME);
             replicas.startAll();
             awaitRecovery();
             provokeStaleLocalRead();
@@ -78,6 +69,13 @@ final class StateMachineChaosIT {
             }
             throw e;
         }
+    }
+
+    private QuorumLogClient connect() {
+        return QuorumLogClient.builder()
+                .servers(cluster.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build();
     }
 
     private void runRounds(StoredMachine stored) {
