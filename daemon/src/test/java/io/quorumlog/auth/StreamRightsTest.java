@@ -111,7 +111,7 @@ class StreamRightsTest {
         M   EXPIREAT S 9999999999
         M   PEXPIREAT S 9999999999999
         M   PERSIST S
-        AM  XOWN own S
+        M   XOWN own S
         M   XPROTECT S OFF
         M   DEL own3 S
         M   UNLINK S own3
