@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lists, protects and deletes state machines, as the CLI's command {@code machine} does. A machine is recognized by its messages, so streams
- * that only have such a name are left alone. Each call that takes a name throws a {@link NoSuchElementException} if there is no such machine.
+ * Lists, protects and deletes state machines, as the CLI's command {@code machine} does. A machine is recognized by its messages or its
+ * protection, so streams that only have such a name are left alone. Each call that takes a name throws a {@link NoSuchElementException} if
+ * there is no such machine.
  */
 @NullMarked
 @SuppressWarnings("exports") // Applications need not have the annotations.
@@ -85,9 +86,12 @@ public final class MachineAdmin {
     private Optional<MachineInfo> info() {
         final List<StreamMessage> latest = ownMessages("XREVRANGE", log, "+", "-", "COUNT", LATEST_MESSAGES);
         final List<StreamMessage> snapshots = ownMessages("XREVRANGE", index, "+", "-");
-        if (latest.isEmpty()
+        final boolean lacksMessages = latest.isEmpty()
                 && snapshots.isEmpty()
-                && ownMessages("XRANGE", log, "-", "+", "COUNT", 1).isEmpty()) {
+                && ownMessages("XRANGE", log, "-", "+", "COUNT", 1).isEmpty();
+        // An import, or an upload during a deletion, can leave only chunks. Their protection's error names this
+        // machine.
+        if (lacksMessages && streams().stream().noneMatch(this::isProtected)) {
             return Optional.empty();
         }
         final long version = Stream.concat(latest.stream(), snapshots.stream())
@@ -101,7 +105,7 @@ public final class MachineAdmin {
                 version,
                 Replies.number(length),
                 snapshots.stream().map(MachineAdmin::snapshot).toList(),
-                isProtected(log)));
+                lacksMessages || isProtected(log)));
     }
 
     /** Any version of the format counts, so that an older CLI can still list and delete a machine. */
@@ -115,8 +119,13 @@ public final class MachineAdmin {
         return new MachineInfo.Snapshot(Instant.ofEpochMilli(entry.id().ms()), number(entry, "bytes"));
     }
 
+    /** Returns 0 for a field that this release can't read, so that one message does not hide all machines. */
     private static long number(final StreamMessage message, final String field) {
-        return message.fields().containsKey(field) ? message.number(field) : 0;
+        try {
+            return message.numberOrZero(field);
+        } catch (IllegalStateException malformed) {
+            return 0;
+        }
     }
 
     private boolean isProtected(final String stream) {

@@ -65,6 +65,7 @@ final class MachineAdminTest {
         unprotect();
         fixture.call("XADD", fixture.log, "*", "quorumlog-machine", 9, "version", 7);
         fixture.call("XADD", fixture.log, "*", "quorumlog-machine", 1, "version", 6);
+        fixture.call("XADD", fixture.log, "*", "quorumlog-machine", 9, "version", "v8.1");
         fixture.call("XADD", fixture.log, "*", "version", 8);
 
         final MachineInfo machine = listed().getFirst();
@@ -115,5 +116,18 @@ final class MachineAdminTest {
 
         assertEquals(List.of(notes), streams());
         assertEquals(0L, fixture.open().read(Counter::sum));
+    }
+
+    @Test
+    void protectedStreamThatIsLeftOfAMachineIsListedAndDeleted() {
+        final String chunks = "machine:" + fixture.name + ":snapshot:5-0";
+        fixture.call("XADD", chunks, "0-1", "data", "x");
+        fixture.call("XPROTECT", chunks, "ON");
+        assertTrue(isProtected(chunks));
+        assertTrue(listed().getFirst().isProtected());
+
+        MachineAdmin.delete(client, fixture.name);
+
+        assertEquals(List.of(), streams());
     }
 }
