@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * A program in a process group of its own, with a watchdog. The watchdog kills the group at a deadline, or as soon as this process ends. It is
- * a separate process, because this one can be killed or paused. One thread uses this class.
+ * a separate process, because this one can be killed or paused. Other groups in the program's session count as part of its
+ * group, because commands such as {@code timeout} start one. One thread uses this class.
  */
 final class ProcessGroup implements AutoCloseable {
     /** The exit status with which shells report a missing program. */
@@ -28,13 +30,18 @@ final class ProcessGroup implements AutoCloseable {
     /**
      * It reads the group's ID, and then lines that each tell how many seconds the next one may take. It ignores the signals that a service
      * manager sends to all processes, so that the program has time to end. The leader is killed first, because it may not have its group yet.
+     * The session's other groups follow. A short line in /proc is only a part of a process's name, and is skipped.
      */
     private static final String WATCHDOG = """
             trap '' HUP INT TERM PIPE
             read -r group seconds || exit
             echo ready
             while seconds=$(timeout -s KILL "$seconds" sh -c 'trap "" HUP INT TERM; read -r line && echo "$line"'); do :; done
-            kill -s KILL -- "$group" "-$group"
+            kill -KILL "$group" "-$group"
+            for file in /proc/[0-9]*/stat; do
+                set -f
+                read -r stat <"$file" && set -- ${stat##*) } && [ $# -gt 20 ] && [ "$4" = "$group" ] && kill -KILL "-$3"
+            done
             """;
 
     /** The program starts only once the watchdog knows it, so it is never unguarded. */
@@ -43,6 +50,12 @@ final class ProcessGroup implements AutoCloseable {
             shift
             exec "$@"
             """;
+
+    /**
+     * Its arguments are the leader, which may not have its group yet, and the other groups. BusyBox reports an error for {@code --}, which
+     * would signal the leader twice.
+     */
+    static final String TERMINATION = "kill -TERM -$0 || kill -TERM $0; for group; do kill -TERM -$group; done";
 
     private final Process watchdog;
     private final Process leader;
@@ -67,7 +80,7 @@ final class ProcessGroup implements AutoCloseable {
         }
     }
 
-    private static boolean isExecutable(final String program) {
+    static boolean isExecutable(final String program) {
         final String directories = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
         return Stream.of(directories.split(":", -1))
                 .map(directory -> Path.of(directory).resolve(program))
@@ -136,7 +149,13 @@ final class ProcessGroup implements AutoCloseable {
     /** Sends SIGTERM to the group. Java can only signal single processes, which would miss a child that starts meanwhile. */
     void terminate() throws IOException {
         if (!hasEnded()) {
-            new ProcessBuilder("sh", "-c", "kill -s TERM -- -$0 || kill -s TERM $0", Long.toString(leader.pid()))
+            final Stream<String> groups = Stream.concat(
+                            Stream.of(leader.pid()),
+                            members().stream().flatMap(member -> groupInSession(member).stream()))
+                    .distinct()
+                    .map(String::valueOf);
+            new ProcessBuilder(Stream.concat(Stream.of("sh", "-c", TERMINATION), groups)
+                            .toList())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start()
                     .onExit()
@@ -175,15 +194,21 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     private boolean isMember(final ProcessHandle process) {
+        return process.pid() == leader.pid() || groupInSession(process).isPresent();
+    }
+
+    /** Returns the ID of a process's group, if that is in the program's session. */
+    private Optional<Long> groupInSession(final ProcessHandle process) {
         try {
             final String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"), ISO_8859_1);
-            // The state, the parent and the group follow the name, which can contain anything.
+            // The state, the parent, the group and the session follow the name, which can contain anything.
             final String[] fields =
-                    stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", 4);
-            return process.pid() == leader.pid()
-                    || (fields.length > 2 && fields[2].equals(Long.toString(leader.pid())));
+                    stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", 5);
+            return fields.length > 3 && fields[3].equals(Long.toString(leader.pid()))
+                    ? Optional.of(Long.parseLong(fields[2]))
+                    : Optional.empty();
         } catch (IOException e) {
-            return false;
+            return Optional.empty();
         }
     }
 }
