@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 @SuppressWarnings("exports") // Applications need not have the annotations.
-public final class CommandFailedException extends QuorumLogException {
+public final class CommandFailedException extends ServerErrorException {
     private static final long serialVersionUID = 1L;
 
     CommandFailedException(final @Nullable Exception cause) {

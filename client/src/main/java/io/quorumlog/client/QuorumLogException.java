@@ -5,12 +5,7 @@ package io.quorumlog.client;
  * {@link WriterReplacedException} mean that the log is unchanged. The message is a single human-readable line.
  */
 public abstract sealed class QuorumLogException extends RuntimeException
-        permits CommandFailedException,
-                ConflictException,
-                ServerErrorException,
-                TooBigException,
-                UnavailableException,
-                UncertainException {
+        permits ConflictException, ServerErrorException, TooBigException, UnavailableException, UncertainException {
     private static final long serialVersionUID = 1L;
 
     QuorumLogException(String message) {
