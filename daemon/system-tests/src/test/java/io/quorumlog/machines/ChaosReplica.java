@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -124,7 +125,9 @@ final class ChaosReplica {
     private void propose(Kind kind, Recorder recorder, Consumer<OperationId> beforeSending) {
         Operation operation = recorder.start(kind, Operation.UNFENCED);
         beforeSending.accept(operation.id());
-        recorder.finish(operation, () -> Journal.result(replica.propose(Journal.command(operation, 0))));
+        recorder.finish(
+                operation,
+                () -> Journal.result(Objects.requireNonNull(replica.propose(Journal.command(operation, 0)))));
     }
 
     private void dieIfFatal(OperationId command) {
