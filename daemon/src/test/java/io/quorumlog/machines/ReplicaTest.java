@@ -44,6 +44,8 @@ final class ReplicaTest {
     @RegisterExtension
     final InProcessFixture machines = new InProcessFixture(NODE);
 
+    private final String batch = "XADD " + machines.log + " * quorumlog-machine 1 kind commands";
+
     @Test
     void replicasApplyTheSameCommandsInTheirOrder() {
         final Replica<Counter> first = machines.open();
@@ -100,10 +102,10 @@ final class ReplicaTest {
         });
 
         final CompletableFuture<byte @Nullable []> result = replica.proposeAsync(add(10));
-        untilTrue("the repeat", () -> wire.requests("EXEC").size() == 2);
+        untilTrue("the repeat", () -> wire.requests(batch).size() >= 2);
         // The next batch proves that the sender has dealt with the refusal.
         final CompletableFuture<byte @Nullable []> next = replica.proposeAsync(add(1));
-        untilTrue("the next batch", () -> wire.requests("EXEC").size() == 3);
+        untilTrue("the next batch", () -> wire.requests(batch).size() >= 3);
         reads.open();
 
         assertEquals(10, sumOf(result.join()));
@@ -165,7 +167,7 @@ final class ReplicaTest {
         final List<CompletableFuture<byte @Nullable []>> together =
                 List.of(replica.proposeAsync(add(1)), replica.proposeAsync(add(1)));
 
-        wire.once("XADD " + machines.log + " * quorumlog-machine 1 kind commands", node -> "-TOOBIG too large\r\n");
+        wire.once(batch, node -> "-TOOBIG too large\r\n");
         first.open();
 
         assertEquals(1, sumOf(alone.join()));
