@@ -63,7 +63,6 @@ for (const [outcome, handler] of ENDINGS) {
         ['0', [0], 'lost'],
         ['0 after a refusal', [OUTAGE, 0], 'lost'],
         ['0 after a lost reply', [LOST_REPLY, 0], outcome === 'done' ? 'unknown' : outcome],
-        ['a final refusal', [new JobsError('NOPERM no right')], 'lost'],
     ];
     for (const [name, [...replies], expected] of answers) {
         test(`a run that is ${outcome} is announced as ${expected} after ${name}`, async t => {
@@ -73,6 +72,14 @@ for (const [outcome, handler] of ENDINGS) {
             assert.deepEqual(outcomes, [expected]);
         });
     }
+
+    test(`a run that is ${outcome} is announced as lost after a final refusal, which fails its worker`, async t => {
+        const {link, outcomes, newWorker} = scripted(t);
+        link.once(REPORTS, new JobsError('NOPERM no right'));
+        link.deliver('1-0');
+        await assert.rejects(newWorker().run(handler), /NOPERM no right/);
+        assert.deepEqual(outcomes, ['lost']);
+    });
 }
 
 test('a failure under a policy is lost if its job is no longer pending', async t => {
