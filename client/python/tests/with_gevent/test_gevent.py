@@ -7,7 +7,13 @@ from scripted_programs import GUARD, ProgramTest
 
 PATCH = "from gevent import monkey; monkey.patch_all()"
 
-SHORT_GRACE = """
+NO_GRACE = """
+import quorumlog._worker.worker
+quorumlog._worker.worker._STOP_AT_CLOSING = 60
+grace_period = 0
+"""
+
+SLEEPER = """
 def handle(job):
     try:
         child_handlers.note("running")
@@ -15,10 +21,6 @@ def handle(job):
     except BaseException as error:
         child_handlers.note("errors", f"{type(error).__name__} {job.cancel_reason}")
         raise
-
-import quorumlog._worker.worker
-quorumlog._worker.worker._STOP_AT_CLOSING = 60
-grace_period = 0
 """
 
 
@@ -27,10 +29,18 @@ class GeventTest(ProgramTest):
         for number in (signal.SIGTERM, signal.SIGINT):
             with self.subTest(number):
                 self.setUp()
-                self.write("app.py", prelude=PATCH, guard=SHORT_GRACE + GUARD)
+                self.write("app.py", prelude=PATCH, guard=SLEEPER + NO_GRACE + GUARD)
                 program = self.launch("app.py", "nothing")
                 self.await_running()
                 program.send_signal(number)
                 output = program.communicate(timeout=30)[0]
                 self.assertEqual(0, program.returncode, output)
                 self.assertEqual((["Canceled closing"], ["postponed"]), (notes("errors"), notes("outcomes")))
+
+    def test_a_handler_learns_a_reason_that_arrives_after_its_interruption(self) -> None:
+        self.write("app.py", prelude=PATCH, guard=NO_GRACE + GUARD)
+        program = self.launch("app.py", "notes_its_reason")
+        self.await_running()
+        program.terminate()
+        output = program.communicate(timeout=30)[0]
+        self.assertEqual((["closing"], ["postponed"]), (notes("reasons"), notes("outcomes")), output)

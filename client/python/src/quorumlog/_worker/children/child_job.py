@@ -1,6 +1,7 @@
 """The job that a handler gets in a child."""
 
 from functools import partial
+from time import sleep
 from typing import Any
 
 from ..._values.cancellation import CancelReason
@@ -27,8 +28,9 @@ class ChildJob(Job):
 
     @property
     def cancel_reason(self) -> CancelReason | None:
-        if self._is_interrupted:
-            self.canceled.wait()  # The message with the reason follows the signal.
+        # The message with the reason follows the signal. Under gevent, the control thread can't end the event's wait.
+        while self._is_interrupted and not self._cancellation.is_requested:
+            sleep(0.001)
         return super().cancel_reason
 
     def attempt(self) -> int:
