@@ -62,13 +62,13 @@ class FakeWorker(Worker):
         self._jobs_by_queue: Counter[str] = Counter()  # How many it runs now.
 
     def _launch(self) -> None:
-        self._pid = os.getpid()
         for queue in self._queues:
             self._recorder.allow_attempts(queue.name, self._dispatcher.most_attempts())
             self._dispatcher.check_attempts(self._recorder.policy(queue.name))
         with self._recorder.lock:
+            self._name = f"test-{len(self._started) + 1}"
+            self._pid = os.getpid()  # From now on, other threads see it as running, and may read its name.
             self._started.append(self)
-            self._name = f"test-{len(self._started)}"
 
     def _serves(self, queue: str) -> bool:
         return self.state == "running" and any(each.name == queue for each in self._queues)
