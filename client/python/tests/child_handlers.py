@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from quorumlog import Canceled, Job, JobRouter, JobType, Middleware, OutgoingJob, Postpone, Reject, Retry, RetryPolicy
+from quorumlog._worker.children import signals
 
 FOLDER = "CHILD_HANDLERS_FOLDER"
 
@@ -38,6 +39,7 @@ def notes(name: str) -> list[str]:
 
 if FOLDER in os.environ:
     note("imports", os.getpid())
+    signals._CANCEL_WAIT = 2  # A busy machine can stall the parent between its signal and its message.
     if path("broken").exists():
         raise ImportError("the deployment is broken")
 
@@ -129,6 +131,7 @@ def catches_errors(job: Job) -> None:
 
 
 def notes_its_reason(job: Job) -> None:
+    signals._CANCEL_WAIT = 0
     try:
         with vars(job)["_parent"]._progress_lock:  # As in set_progress, this holds up the control thread.
             time.sleep(0.2)
