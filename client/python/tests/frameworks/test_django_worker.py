@@ -43,6 +43,10 @@ options_above = task_options(retry=RetryPolicy(attempts=3, delay=1), time_limit=
 options_below = task(fail_too)
 
 
+def has_registration_ended() -> bool:
+    return all(each.name != "quorumlog-recurring" for each in threading.enumerate())
+
+
 class WorkerTest(unittest.TestCase):
     def setUp(self) -> None:
         self.jobs = FakeJobs()
@@ -74,6 +78,7 @@ class WorkerTest(unittest.TestCase):
             finally:
                 started[0].stop()
                 thread.join()
+                until(has_registration_ended)  # It must not outlive the settings, which it reads.
 
     def deploy(self, **recurring: object) -> list[tuple[str, str | None, str | None]]:
         """Starts and stops a worker, and returns the queue, key and rule of each scheduled job."""
@@ -190,7 +195,7 @@ class WorkerTest(unittest.TestCase):
         refusal = JobsError("NOPERM", kind="forbidden")
         with patch.object(Schedule, "run_round", side_effect=refusal) as run_round, self.worker() as worker:
             until(lambda: run_round.called)
-            until(lambda: all(each.name != "quorumlog-recurring" for each in threading.enumerate()))
+            until(has_registration_ended)
             self.assertEqual("running", worker.state)
 
     def test_running_worker_undoes_the_start_of_an_old_one(self) -> None:
