@@ -39,13 +39,14 @@ class StreamLink(ScriptedLink):
 
     def recover(self) -> None:
         config = ["idmp-duration", 100, "idmp-maxsize", 100, "replaceby", "job-key"]
-        self.always("LEVEL", [12])
-        self.always("XINFO GROUPS", [["name", "workers", "lag", 0]])
-        self.always("XINFO CONFIG", config)
-        self.policy()
-        self.always("XACK|XLEN", 1)
-        self.always("XADD|XREAD|XRANGE|XREVRANGE|XCLAIM|KEYS", _FROM_STREAMS)
-        self.always("XREADGROUP (?!.*MAXCOUNT)", None)  # No task is isolated, and the consumer's history is empty.
+        with self._lock:  # No request may see only a part of these answers.
+            self.always("LEVEL", [12])
+            self.always("XINFO GROUPS", [["name", "workers", "lag", 0]])
+            self.always("XINFO CONFIG", config)
+            self.policy()
+            self.always("XACK|XLEN", 1)
+            self.always("XADD|XREAD|XRANGE|XREVRANGE|XCLAIM|KEYS", _FROM_STREAMS)
+            self.always("XREADGROUP (?!.*MAXCOUNT)", None)  # No task is isolated, and the consumer's history is empty.
 
     def pipeline(self, commands: Sequence[Command], not_after: float = math.inf, **options: Any) -> list[Any]:
         replies = zip(commands, super().pipeline(commands, not_after), strict=True)

@@ -19,7 +19,9 @@ class ExchangesTest(CeleryTest):
     def receivers(self, key: str, **options: object) -> list[str]:
         self.link.undelivered.clear()
         self.note.apply_async(["a"], exchange="events", routing_key=key, **options)
-        return sorted(name for name, tasks in self.link.undelivered.items() for _ in tasks)
+        # A stopped worker's last events can arrive late.
+        added = self.link.undelivered.copy()
+        return sorted(name for name, tasks in added.items() if not name.endswith("celeryev") for _ in tasks)
 
     def test_both_services_of_a_direct_exchange_get_the_task(self) -> None:
         self.options["prefix"] = "shop:"
