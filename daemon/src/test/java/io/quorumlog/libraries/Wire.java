@@ -110,6 +110,11 @@ public final class Wire implements AutoCloseable {
         rewrite = frame -> frame.replace(bulk(word), bulk(replacement));
     }
 
+    /** A read that would block for a second returns after 50 ms, so that a test need not wait for the next one. */
+    public void shortenReads() {
+        rewrite = frame -> frame.replace(bulk("BLOCK") + bulk("1000"), bulk("BLOCK") + bulk("50"));
+    }
+
     private static String bulk(final String word) {
         return "$" + word.length() + "\r\n" + word + "\r\n";
     }

@@ -29,6 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -88,6 +89,7 @@ final class ElectionAdminTest {
     }
 
     @Test
+    @Tag("slow")
     void listTellsTheHolderAndWhetherItRenews() throws Exception {
         final Wire wire = machines.wire();
         final Duration duration = Duration.ofSeconds(5);
@@ -98,6 +100,8 @@ final class ElectionAdminTest {
         untilTrue("the holder renews", () -> info().state() == State.RENEWING);
 
         final Wire.Gate renewals = InProcessFixture.holdBack(wire, "EXEC");
+        // An earlier renewal could otherwise still arrive.
+        renewals.awaitReached();
         untilTrue("the holder is silent", () -> info().state() == State.SILENT);
 
         final ElectionInfo info = info();
@@ -115,6 +119,7 @@ final class ElectionAdminTest {
     }
 
     @Test
+    @Tag("slow")
     void evictionFencesAtOnceButItsSuccessorWaitsForTheWork() throws Exception {
         final Wire.Gate cleanup = new Wire.Gate();
         final Election evicted = join(NODE.client(), "a", LONG_LEASE, lease -> {
@@ -139,6 +144,7 @@ final class ElectionAdminTest {
     }
 
     @Test
+    @Tag("slow")
     void successorOfAnEvictedHolderThatNeverAnswersWaitsForAWholeLease() throws Exception {
         grantToOldHolder(7, SHORT_LEASE);
         final long startNs = System.nanoTime();
@@ -193,6 +199,7 @@ final class ElectionAdminTest {
     }
 
     @Test
+    @Tag("slow")
     void electionWithALiveHolderIsNotDeleted() throws Exception {
         join("a", Duration.ofSeconds(10));
         final Lease lease = nextLease();

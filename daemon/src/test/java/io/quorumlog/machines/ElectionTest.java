@@ -102,6 +102,16 @@ final class ElectionTest {
 
     @Test
     void standbyTakesOverOnlyOnceTheWorkHasEnded() throws Exception {
+        handOver(LONG_LEASE, Duration.ZERO);
+    }
+
+    @Test
+    @Tag("slow")
+    void standbyDoesNotCountItsOwnShorterLease() throws Exception {
+        handOver(SHORT_LEASE, SHORT_LEASE.plusSeconds(1));
+    }
+
+    private void handOver(final Duration standbyLease, final Duration cleanupTime) throws Exception {
         final QuorumLogClient client = machines.client();
         final Wire.Gate cleanup = new Wire.Gate();
         final Election active = join(client, "a", LONG_LEASE, lease -> {
@@ -111,12 +121,13 @@ final class ElectionTest {
         });
         final Lease first = nextLease();
         final Wire wire = machines.wire();
-        final Election standby = join(machines.client(wire, PATIENCE), "b", SHORT_LEASE);
+        final Election standby = join(machines.client(wire, PATIENCE), "b", standbyLease);
 
         final CompletableFuture<Void> closing = CompletableFuture.runAsync(active::close);
         cleanup.awaitReached();
-        // That takes longer than the standby's own lease, which must not count.
-        wire.awaitMore("XREAD", 4);
+        wire.awaitMore("XREAD", 1);
+        Thread.sleep(cleanupTime);
+        wire.awaitMore("XREAD", 3);
         assertFalse(first.isHeld() || closing.isDone());
         assertEquals(Optional.of("a"), Election.holder(client, machines.name));
         cleanup.open();
@@ -136,7 +147,8 @@ final class ElectionTest {
     void holderThatIsCutOffStopsBeforeItsSuccessorStarts() throws Exception {
         final Wire wire = machines.wire();
         final CountDownLatch stopped = new CountDownLatch(1);
-        join(machines.client(wire, PATIENCE), "a", BUSY_LEASE, lease -> {
+        // The work has a fifth of the lease to stop.
+        join(machines.client(wire, PATIENCE), "a", BUSY_LEASE.multipliedBy(2), lease -> {
             try {
                 new CountDownLatch(1).await();
             } finally {
@@ -254,6 +266,7 @@ final class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void failedWorkIsLoggedAndItsCandidateCompetesAgain() throws Exception {
         final Wire wire = machines.wire();
         wire.once("EXEC", Wire.LOSE_REPLY);
@@ -280,6 +293,7 @@ final class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void closingKeepsTheLeaseForWorkThatOutlastsIt() throws Exception {
         final Wire wire = machines.wire();
         final Semaphore end = new Semaphore(0);
@@ -293,6 +307,10 @@ final class ElectionTest {
 
         final CompletableFuture<Void> closing = closeInBackground(active);
         wire.awaitMore("EXEC", 13);
+        untilTrue(
+                "the warning",
+                () -> machines.logged(Level.WARNING).stream()
+                        .anyMatch(line -> line.contains("until its work has ended")));
 
         assertFalse(closing.isDone() || first.remaining().isZero());
         assertEquals(List.of(), List.copyOf(granted));
@@ -300,7 +318,6 @@ final class ElectionTest {
         closing.join();
         assertTrue(nextLease().token() > first.token());
         assertEquals(1, machines.length(output));
-        assertTrue(machines.logged(Level.WARNING).stream().anyMatch(line -> line.contains("until its work has ended")));
         assertEquals(List.of(), machines.errors());
     }
 
@@ -309,6 +326,7 @@ final class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void lossWhileClosingInterruptsTheWorkAgainAndEndsTheWait() throws Exception {
         final Wire.Gate cleanup = new Wire.Gate();
         final CountDownLatch interrupted = new CountDownLatch(1);
@@ -333,6 +351,7 @@ final class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void closingFromAThreadThatTheWorkAwaitsIsNoDeadlock() throws Exception {
         final QuorumLogClient client = machines.client();
         final CompletableFuture<Election> own = new CompletableFuture<>();
@@ -360,6 +379,7 @@ final class ElectionTest {
 
         grant.open();
         assertEquals(Optional.of(nextLease()), election.lease());
+        untilTrue("a connected candidate", election::isConnected);
 
         election.close();
         assertEquals(Optional.empty(), election.lease());
@@ -367,6 +387,7 @@ final class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void holderAndStandbyKnowOfAnOutageAndOfItsEnd() throws Exception {
         final Wire wire = machines.wire();
         final Election holder = join(machines.client(wire, PATIENCE), "a", LONG_LEASE);
@@ -405,13 +426,14 @@ final class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void standbyRemembersTheTokensOfAnElectionThatHasDisappeared() throws Exception {
         final long tomorrow = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
         machines.call(
                 "XADD", machines.leases, tomorrow, "quorumlog-election", 1, "holder", "a", "instance", "a", "ms", 1);
         final Wire wire = machines.wire();
         final Wire.Gate grant = InProcessFixture.holdBack(wire, "EXEC");
-        join(machines.client(wire, PATIENCE), "b", SHORT_LEASE);
+        join(machines.client(wire, PATIENCE), "b", BUSY_LEASE);
         grant.awaitReached();
 
         deleteStreams();

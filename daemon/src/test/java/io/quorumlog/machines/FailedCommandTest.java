@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -125,6 +126,7 @@ final class FailedCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void anotherVersionShowsNothingBeforeTheVerdictAndUndoesARefusedCommand() throws IOException {
         final Replica<Counter> old = machines.open(Strict::new);
         final Wire wire = machines.wire();
@@ -163,6 +165,7 @@ final class FailedCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void closingWaitsForTheRefusalsThatOnlyThisReplicaCanWrite() throws Exception {
         final Wire wire = machines.wire();
         final Replica<Counter> closing = machines.open(machines.client(wire, PATIENCE), Strict::new);
@@ -178,8 +181,8 @@ final class FailedCommandTest {
         assertEquals(1, sumOf(machines.open(Strict::new).propose(add(1))));
     }
 
-    @Test
-    void operatorRefusesTheCommandOfADeadProposer() throws IOException {
+    /** Leaves the sum 1 and a failed command without a verdict, and returns the ID of that command. */
+    private String failWithoutRefusal() throws IOException {
         final Wire wire = machines.wire();
         final Replica<Counter> dying = machines.open(machines.client(wire, PATIENCE), Strict::new);
         dying.propose(add(1));
@@ -191,18 +194,37 @@ final class FailedCommandTest {
         Thread.currentThread().interrupt();
         dying.close();
         assertTrue(Thread.interrupted());
+        assertFalse(failureOf(lost) instanceof CommandFailedException);
+        return machines.ids(machines.log).getLast() + "/0";
+    }
 
+    @Test
+    @Tag("slow")
+    void healthNamesTheCommandOfADeadProposerUntilItIsRefused() throws IOException {
+        final String command = failWithoutRefusal();
         final Replica<Counter> waiting = machines.open(Strict::new);
         final CompletableFuture<byte @Nullable []> held = waiting.proposeAsync(add(10));
+
         awaitProblem(waiting, "machine refuse " + machines.name);
+
+        assertEquals(Optional.of(command), waiting.health().failedCommand());
         assertEquals(1, waiting.readLocal(Counter::sum));
-        final String command = waiting.health().failedCommand().orElseThrow();
+        Replica.refuse(NODE.client(), machines.name, command);
+        assertEquals(11, sumOf(held.join()));
+        awaitHealth(waiting);
+    }
+
+    @Test
+    void operatorRefusesTheCommandOfADeadProposer() throws IOException {
+        final String command = failWithoutRefusal();
+        final Replica<Counter> waiting = machines.open(Strict::new);
+        final CompletableFuture<byte @Nullable []> held = waiting.proposeAsync(add(10));
+        assertEquals(1, waiting.readLocal(Counter::sum));
         assertThrows(IllegalArgumentException.class, () -> Replica.refuse(NODE.client(), machines.name, command + "1"));
         assertThrows(IllegalArgumentException.class, () -> Replica.refuse(NODE.client(), machines.name, "command"));
         Replica.refuse(NODE.client(), machines.name, command);
 
         assertEquals(11, sumOf(held.join()));
-        assertFalse(failureOf(lost) instanceof CommandFailedException);
         awaitHealth(waiting);
         Replica.refuse(NODE.client(), machines.name, command);
     }
@@ -239,8 +261,8 @@ final class FailedCommandTest {
     }
 
     @Test
-    void oneVersionWithoutFailuresWritesOnlyTheFirstFormat() {
-        final Replica<Counter> replica = machines.open(Lenient::new);
+    void oneVersionWithoutFailuresWritesOnlyTheFirstFormat() throws IOException {
+        final Replica<Counter> replica = machines.openWithShortReads(Lenient::new);
         replica.propose(add(1));
         machines.awaitFirstSnapshot();
         machines.open(Lenient::new).propose(add(1));

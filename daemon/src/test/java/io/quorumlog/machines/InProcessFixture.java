@@ -39,6 +39,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class InProcessFixture implements BeforeEachCallback, AfterEachCallback {
     private static final Logger LOGGER = Logger.getLogger(QuorumLogClient.class.getName());
 
+    /** All tests share the logger, and the threads of an earlier test can still write to it. */
+    private static final List<String> ENDED_NAMES = new CopyOnWriteArrayList<>();
+
     /** It is as long as a name may be, because error texts that quote it must still be recognized. */
     final String name = (UUID.randomUUID() + "x".repeat(100)).substring(0, 100);
 
@@ -52,7 +55,9 @@ final class InProcessFixture implements BeforeEachCallback, AfterEachCallback {
     private final Handler collector = new Handler() {
         @Override
         public void publish(final LogRecord record) {
-            records.add(record);
+            if (ENDED_NAMES.stream().noneMatch(String.valueOf(record.getMessage())::contains)) {
+                records.add(record);
+            }
         }
 
         @Override
@@ -74,6 +79,7 @@ final class InProcessFixture implements BeforeEachCallback, AfterEachCallback {
     @Override
     public void afterEach(final ExtensionContext context) throws Exception {
         LOGGER.removeHandler(collector);
+        ENDED_NAMES.add(name);
         while (!opened.isEmpty()) {
             opened.removeLast().close();
         }
@@ -96,8 +102,16 @@ final class InProcessFixture implements BeforeEachCallback, AfterEachCallback {
         return own(builder().servers(wire.address()).timeout(timeout).build());
     }
 
+    /** Its idle reads are short, so the next request of a replica or a candidate comes soon. */
     Wire wire() throws IOException {
-        return own(new Wire(node.port()));
+        final Wire wire = own(new Wire(node.port()));
+        wire.shortenReads();
+        return wire;
+    }
+
+    /** Opens a replica that begins an explicit snapshot soon, because it must wait for the end of a read. */
+    <M extends StateMachine> Replica<M> openWithShortReads(final Supplier<M> factory) throws IOException {
+        return open(client(wire(), PATIENCE), factory);
     }
 
     Replica<Counter> open() {

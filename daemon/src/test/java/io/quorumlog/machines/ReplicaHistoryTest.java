@@ -129,6 +129,7 @@ final class ReplicaHistoryTest {
         replica.propose(add(1));
 
         machines.awaitError("restore has not read all");
+        InProcessFixture.awaitProblem(replica, "restore has not read all");
         assertEquals(List.of(), machines.call("KEYS", "machine:" + machines.name + ":snapshot*"));
         assertEquals(2, sumOf(replica.propose(add(1))));
     }

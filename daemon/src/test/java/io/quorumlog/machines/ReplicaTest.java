@@ -252,6 +252,7 @@ final class ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void closingFailsWhatIsStillPendingAndOutlivesTheClient() throws IOException {
         final Wire wire = machines.wire();
         final QuorumLogClient client = machines.client(wire, PATIENCE);

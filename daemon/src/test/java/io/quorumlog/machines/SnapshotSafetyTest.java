@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -70,7 +71,7 @@ final class SnapshotSafetyTest {
     }
 
     @Test
-    void fieldThatTheSnapshotLeavesOutKeepsTheLogFromWhichAReplayRecoversIt() {
+    void fieldThatTheSnapshotLeavesOutKeepsTheLogFromWhichAReplayRecoversIt() throws IOException {
         final Replica<Counter> forgetful = machines.open(Forgetful::new);
         final String start = machines.ids(machines.log).getFirst();
         forgetful.propose(add(100));
@@ -87,7 +88,8 @@ final class SnapshotSafetyTest {
         final Replica<Counter> fromTheSnapshot = machines.open();
         assertThrows(UnavailableException.class, () -> fromTheSnapshot.readLocal(Counter::sum));
 
-        final Replica<Counter> replayed = machines.own(Replica.replay(NODE.client(), machines.name, Counter::new));
+        final Replica<Counter> replayed =
+                machines.own(Replica.replay(machines.client(machines.wire(), PATIENCE), machines.name, Counter::new));
         assertEquals(101, replayed.read(Counter::sum));
         replayed.snapshot();
         awaitHealth(fromTheSnapshot);
@@ -148,7 +150,7 @@ final class SnapshotSafetyTest {
 
         assertNoSnapshotFrom(List.of(old), () -> wire.awaitMore("XREAD", 2));
 
-        final Replica<Counter> rolledBack = machines.open();
+        final Replica<Counter> rolledBack = machines.openWithShortReads(Counter::new);
         rolledBack.snapshot();
         machines.snapshot();
         assertEquals(101, rolledBack.read(Counter::sum));
@@ -164,7 +166,7 @@ final class SnapshotSafetyTest {
         right.propose(add(10));
         right.propose(add(0));
 
-        awaitProblem(wrong, "does not answer");
+        awaitProblem(wrong, "has diverged, so it does not answer");
         awaitProblem(right, "another replica");
         assertThrows(UnavailableException.class, () -> wrong.read(Counter::sum));
         assertThrows(UnavailableException.class, () -> wrong.readLocal(Counter::sum));
@@ -175,13 +177,13 @@ final class SnapshotSafetyTest {
     }
 
     @Test
-    void rightReplicaThatDisagreesKeepsApplyingAndItsSnapshotMakesAllEqual() {
+    void rightReplicaThatDisagreesKeepsApplyingAndItsSnapshotMakesAllEqual() throws IOException {
         started().close();
         final Replica<Counter> wrong = machines.open(Doubling::new);
         assertEquals(120, sumOf(wrong.propose(add(10))));
         wrong.propose(add(1));
-        final Replica<Counter> right = machines.open();
-        awaitProblem(right, "does not answer");
+        final Replica<Counter> right = machines.openWithShortReads(Counter::new);
+        awaitProblem(right, "has diverged, so it does not answer");
         wrong.propose(add(2));
 
         right.snapshot();
@@ -210,7 +212,7 @@ final class SnapshotSafetyTest {
         wrong.close();
         lagging.close();
 
-        final Replica<Counter> rolledBack = machines.open();
+        final Replica<Counter> rolledBack = machines.openWithShortReads(Counter::new);
 
         assertThrows(UnavailableException.class, () -> rolledBack.read(Counter::sum));
         rolledBack.snapshot();
@@ -237,12 +239,12 @@ final class SnapshotSafetyTest {
     }
 
     @Test
-    void releaseThatChangesResultsOnPurposeTakesOverWithASnapshot() {
+    void releaseThatChangesResultsOnPurposeTakesOverWithASnapshot() throws IOException {
         try (Replica<Counter> old = started()) {
             old.propose(add(10));
             old.propose(add(1));
         }
-        final Replica<Counter> next = machines.open(() -> new Doubling() {
+        final Replica<Counter> next = machines.openWithShortReads(() -> new Doubling() {
             @Override
             public int version() {
                 return 1;
@@ -256,8 +258,9 @@ final class SnapshotSafetyTest {
     }
 
     @Test
-    void explicitSnapshotsNeitherTrimNorPileUp() {
-        final Replica<Counter> replica = started();
+    void explicitSnapshotsNeitherTrimNorPileUp() throws IOException {
+        started().close();
+        final Replica<Counter> replica = machines.openWithShortReads(Counter::new);
         final String start = machines.ids(machines.log).getFirst();
 
         for (int i = 0; i < 3; i++) {
@@ -291,6 +294,7 @@ final class SnapshotSafetyTest {
     }
 
     @Test
+    @Tag("slow")
     void failingSnapshotIsUnhealthyUntilARetrySucceeds() {
         final AtomicBoolean isReadOnly = new AtomicBoolean(true);
         final Replica<Counter> replica = machines.open(() -> new Counter() {
