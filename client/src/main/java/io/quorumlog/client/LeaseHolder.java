@@ -108,9 +108,11 @@ final class LeaseHolder {
 
     /** Returns whether the work has ended. Closing ends this wait, so that the process can exit, and take the work with it. */
     private boolean awaitWorkAfterLoss() throws InterruptedException {
-        if (!hasWorkEnded) {
-            StreamLink.LOG.log(WARNING, lease + " is lost, so its work is interrupted");
+        // The work itself has given up the lease, and its thread may take any time to terminate.
+        if (hasWorkEnded) {
+            return true;
         }
+        StreamLink.LOG.log(WARNING, lease + " is lost, so its work is interrupted");
         if (workThread.hasEndedWithin(leaseMs / MARGIN_DIVISOR)) {
             return true;
         }
