@@ -199,7 +199,9 @@ final class WorkerRulesIT extends WiredScenarios {
             app.awaitState("RUNNING");
             assertEquals(++outages, app.logged("waits for the cluster"));
         }
-        app.begin("run", queue);
+        // In JavaScript, the failure of a started worker would stop another one of its client before that could fail.
+        final Driver runner = launch(language, wire.address());
+        runner.begin("run", queue);
         awaitEquals(
                 2L,
                 () -> wire.requests("XREADGROUP").stream()
@@ -207,7 +209,8 @@ final class WorkerRulesIT extends WiredScenarios {
                         .distinct()
                         .count());
         redis("DEL", queue);
-        assertFinds(queue, app.reply("error"));
+        assertFinds(queue, runner.reply("error"));
+        assertEquals(0, runner.exit());
         app.awaitState("FAILED");
         assertEquals(0, app.exit());
     }
