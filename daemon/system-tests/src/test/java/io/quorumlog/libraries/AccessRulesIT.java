@@ -301,7 +301,9 @@ final class AccessRulesIT extends Scenarios {
         app.awaitState("WAITING");
         Files.writeString(ca, next + trusted);
         add("a", "return");
-        app.await("result a DONE");
+        // The reply to the report can miss the short timeout.
+        app.awaitDoneOrUnknown("a", 1);
+        awaitPending();
     }
 
     @Test

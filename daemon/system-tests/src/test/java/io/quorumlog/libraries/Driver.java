@@ -94,6 +94,14 @@ final class Driver {
         return await(start, 1).get(0);
     }
 
+    /**
+     * Awaits the results of a job's runs, whose handlers must have returned. After a lost reply, as in an unplanned election, the worker
+     * can't know whether its report had an effect, so the caller must ask the cluster.
+     */
+    void awaitDoneOrUnknown(final String job, final int count) {
+        await("result " + job, count).forEach(result -> Scenarios.assertFinds("^(DONE|UNKNOWN) ", result));
+    }
+
     void awaitState(final String state) {
         ProcessCluster.untilTrue(state, () -> call("state").equals(state));
     }

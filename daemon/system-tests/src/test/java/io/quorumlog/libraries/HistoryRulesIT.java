@@ -110,9 +110,11 @@ final class HistoryRulesIT extends Scenarios {
         assertEquals("NOT_FOUND", app.call("retryJob", queue, "report"));
 
         app.call("start", queue);
-        app.await("result report DONE");
+        app.awaitDoneOrUnknown("report", 1);
+        awaitPending();
         assertEquals("RETRIED", app.call("retryJob", queue, "report"));
-        app.await("result report DONE", 2);
+        app.awaitDoneOrUnknown("report", 2);
+        awaitPending();
         assertEquals(nextRun, app.call("scheduled", queue));
     }
 

@@ -115,8 +115,9 @@ final class RetryRulesIT extends Scenarios {
         app.await("dead");
         awaitAllTimedOut();
         app.call("start", queue);
-        app.await("result isolated DONE");
+        app.awaitDoneOrUnknown("isolated", 1);
         assertTrue(app.lines("dead").size() < 60);
+        awaitPending();
     }
 
     @Test
