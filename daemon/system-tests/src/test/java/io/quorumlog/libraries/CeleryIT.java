@@ -338,7 +338,7 @@ final class CeleryIT extends Scenarios {
         first.await("end both");
         second.await("end both");
         assertEquals(List.of("both", "both", "stray"), started(first, second));
-        assertEquals(0L, redis("XLEN", queue + ":priority-6"));
+        awaitEquals(0L, () -> redis("XLEN", queue + ":priority-6"));
     }
 
     /** In kombu#2026, a task that was given back became the most urgent. */
