@@ -152,11 +152,12 @@ class ConfigurationIT extends Applications {
         start(Automatic.class, properties);
         final Jobs jobs = start(Listener.class, properties).getBean(Jobs.class);
         assertEvents("7", "7");
-        assertEquals(
+        // A listing misses a rule that a round replaces meanwhile.
+        await().untilAsserted(() -> assertEquals(
                 List.of("cron 0 3 * * * Asia/Tokyo"),
                 jobs.queue("nightly").scheduled(9).stream()
                         .map(job -> job.rule().orElseThrow())
-                        .toList());
+                        .toList()));
     }
 
     @Test

@@ -96,11 +96,12 @@ class OutageIT extends Applications {
                 "quorumlog.recurring.b.fields.data=7");
         cluster.start();
         assertEvents("7");
-        assertHas(
+        // The setup may not yet have reached the other queues.
+        await().untilAsserted(() -> assertHas(
                 output.getAll(),
                 "could not start the listeners of [" + queue + "-other]: a worker needs a group with REDELIVER",
                 "could not declare the queue 'taken': CONFLICT the stream 'taken:scheduled' serves another purpose",
-                "could not register the recurring job 'a'");
+                "could not register the recurring job 'a'"));
     }
 
     @Test
