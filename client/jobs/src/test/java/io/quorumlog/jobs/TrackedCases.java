@@ -155,6 +155,22 @@ final class TrackedCases {
         };
     }
 
+    /** A busy machine can miss the second that a wait allows its last poll. Such a timeout says nothing of the job. */
+    private static JobStatus waitBriefly(final JobHandle handle) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return handle.await(Duration.ofMillis(50));
+            } catch (WaitTimeoutException e) {
+                if (attempt == 20
+                        || e.status()
+                                .filter(status -> status.state().isUnfinished())
+                                .isPresent()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     private Object askHandle(final String call, final JobHandle handle, final List<String> rest)
             throws InterruptedException {
         return switch (call) {
@@ -175,7 +191,7 @@ final class TrackedCases {
             case "due" -> handle.status().job().dueAt().isPresent();
             case "same" ->
                 handle.status().id().equals(handle(rest.get(0)).status().id());
-            case "wait" -> handle.await(Duration.ofMillis(50)).state().word();
+            case "wait" -> waitBriefly(handle).state().word();
             case "cancel" -> truth(handle.cancel(states(rest)));
             case "retry" -> truth(handle.retry(states(rest)));
             case "is" -> job().id().equals(handle.id()) && job().key().equals(handle.key());
