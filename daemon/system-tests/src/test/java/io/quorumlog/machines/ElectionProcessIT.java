@@ -181,7 +181,8 @@ final class ElectionProcessIT {
 
     @Test
     void programOfAPausedCommandEndsBeforeItsSuccessorAndStartsAgainLater() throws Exception {
-        final Started cli = run("8s", STUBBORN);
+        // The watchdog kills the program a tenth of the lease before a successor can start.
+        final Started cli = run("25s", STUBBORN);
         final List<OsProcess> group = cli.group(0);
 
         cli.signal("STOP");

@@ -34,8 +34,7 @@ public final class ExitingCandidate {
         final CountDownLatch isReady = new CountDownLatch(1);
         final Duration duration = switch (way) {
             case WITH_HOOK, WITHOUT_HOOK -> Duration.ofHours(1);
-            case IN_AWAITED_THREAD -> Duration.ofSeconds(3);
-            case AFTER_SIGNAL -> Duration.ofSeconds(6);
+            case IN_AWAITED_THREAD, AFTER_SIGNAL -> Duration.ofSeconds(6);
         };
         final Election election = Election.join(client, args[1], "exiting", duration, lease -> {
             isReady.await();
