@@ -73,6 +73,7 @@ final class ChaosReplica {
     private final Set<OperationId> fatalCommands = ConcurrentHashMap.newKeySet();
     private volatile boolean isAskedToResign;
     private volatile boolean mayFail;
+    private volatile boolean isDisputing;
 
     private ChaosReplica(QuorumLogClient client, QuorumLogClient fencedClient, int process, int version, long seed) {
         this.process = process;
@@ -118,7 +119,10 @@ final class ChaosReplica {
             case RESIGN -> isAskedToResign = true;
             case FAIL -> mayFail = true;
             case DIE -> repeat(recorder -> propose(Kind.FAIL, recorder, fatalCommands::add));
-            case DISPUTE -> repeat(recorder -> propose(Kind.DISPUTE, recorder, _ -> {}));
+            case DISPUTE -> {
+                isDisputing = true;
+                repeat(recorder -> propose(Kind.DISPUTE, recorder, _ -> {}));
+            }
         }
     }
 
@@ -136,8 +140,12 @@ final class ChaosReplica {
         }
     }
 
+    /** The operator must not refuse a disputed command, which the new version may have accepted. */
     private void reportMissingVerdict() {
-        replica.health().failedCommand().ifPresent(command -> System.out.println(NO_VERDICT + command));
+        replica.health()
+                .failedCommand()
+                .filter(_ -> !isDisputing)
+                .ifPresent(command -> System.out.println(NO_VERDICT + command));
     }
 
     private void repeat(Consumer<Recorder> step) {
