@@ -826,7 +826,7 @@ final class ConsolePageIT {
         "stream=q&group=g, #failure-list, Loading"
     })
     void noViewLooksHealthyBeforeItHasLoaded(final String query, final String part, final String text) {
-        page.route(Pattern.compile("/(streams|queues|groups?|messages)(\\?|$)"), unanswered -> {});
+        page.route(Pattern.compile("/(streams|queues|machines|groups?|messages)(\\?|$)"), unanswered -> {});
 
         page.navigate(clone.address().replaceFirst("/?(#|$)", "/?" + query + "$1"));
 
