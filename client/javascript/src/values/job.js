@@ -42,6 +42,8 @@ function decodeProgress(text) {
 class HandlerContext {
     hasEnded = false;
     cancellation = new Cancellation();
+    /** The worker's run, whose type belongs to a higher layer. @type {unknown} */
+    run;
     /** As JSON, like the progress. @type {string | undefined} */
     result;
     /** @type {string | undefined} */

@@ -5,11 +5,11 @@
 /** @import * as api from '../../api.js' */
 /** @import {Dispatcher} from './dispatcher.js' */
 /** @import {Ending} from './outcome.js' */
-const {AsyncLocalStorage} = require('node:async_hooks');
 const {LONGEST_TIMER_MS} = require('../values/condition.js');
 const {hasCode, isRetriable} = require('../values/errors.js');
 const {addCommand, streamOf} = require('../values/fields.js');
-const {HandlerContext, Job} = require('../values/job.js');
+const {contextOf, HandlerContext, Job} = require('../values/job.js');
+const {runningJob} = require('../values/running-job.js');
 const {backOff} = require('../connection/link.js');
 const {Setup, unless} = require('../setup/setup.js');
 const {lookUp} = require('../tracked/cluster-store.js');
@@ -30,13 +30,11 @@ const {COMPLETE, FAIL} = require('./report.js');
  * @property {Set<import('./receiver.js').Receiver>} lateReceivers those that serve handlers after closing
  */
 
-/** @type {AsyncLocalStorage<JobRun>} */
-const currentHandler = new AsyncLocalStorage();
-
 /** Returns the run whose handler is calling. A hook of the process counts as the handler that has triggered it. */
 function callingRun() {
-    const run = currentHandler.getStore();
-    return run?.context.hasEnded ? undefined : run;
+    const job = runningJob();
+    const run = job && contextOf(job)?.run;
+    return run instanceof JobRun ? run : undefined;
 }
 
 /**
@@ -88,6 +86,7 @@ class JobRun {
         this.#client = client;
         this.#isTracked = held.jobId !== undefined && !letter;
         this.context = new HandlerContext(client.middleware);
+        this.context.run = this;
         this.context.death = letter?.death;
         const {queue, id} = letter?.death ?? held;
         this.job = new Job(queue, held.jobId ?? id, letter?.stored ?? held.fields, () => this.#attempt(), this.context);
@@ -123,7 +122,7 @@ class JobRun {
     /** @param {Dispatcher} dispatcher @returns {unknown} */
     callHandler(dispatcher) {
         const policy = this.#receiver.policies.of(this.#held.queue);
-        return currentHandler.run(this, () => dispatcher.call(this.job, this.context, policy));
+        return dispatcher.call(this.job, this.context, policy);
     }
 
     /**
