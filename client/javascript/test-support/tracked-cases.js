@@ -299,17 +299,21 @@ async function runWorker(jobs, queue, handler) {
 async function main(servers) {
     assert.ok(servers, 'usage: node tracked-cases.js SERVERS');
     const jobs = new Jobs({servers, logger: {info() {}, warn() {}, error: console.error}});
-    // The cases run together, because closing a worker takes up to a second.
-    const runs = allCases().map(async ([heading, ...steps]) => {
-        try {
-            await new TrackedCase(jobs, (queue, handler) => runWorker(jobs, queue, handler)).run(steps);
-        } catch (cause) {
-            throw new Error(heading, {cause});
+    const cases = allCases();
+    const remaining = cases.values();
+    const runRemaining = async () => {
+        for (const [heading, ...steps] of remaining) {
+            try {
+                await new TrackedCase(jobs, (queue, handler) => runWorker(jobs, queue, handler)).run(steps);
+            } catch (cause) {
+                throw new Error(heading, {cause});
+            }
         }
-    });
-    await Promise.all(runs);
+    };
+    // Cases run together, because closing a worker takes up to a second. All at once would outlast their timeouts.
+    await Promise.all(Array.from({length: 8}, runRemaining));
     await jobs.close();
-    console.log(`${runs.length} cases passed`);
+    console.log(`${cases.length} cases passed`);
 }
 
 if (require.main === module) {

@@ -309,10 +309,10 @@ class Case:
 
 
 def main(servers: str) -> None:
-    """The cases run at once, because closing a worker can take a second."""
+    """Cases run together, because closing a worker can take a second. All at once would outlast their timeouts."""
     logging.getLogger("quorumlog").setLevel(logging.ERROR)
     found = [case for file in FILES for case in cases(file)]
-    with Jobs(servers) as jobs, ThreadPoolExecutor(len(found)) as threads:
+    with Jobs(servers) as jobs, ThreadPoolExecutor(8) as threads:
         list(threads.map(lambda lines: Case(jobs).run(lines), found))
     print(f"{len(found)} cases passed")
 
