@@ -1,25 +1,18 @@
 package io.quorumlog.machines;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
-import io.quorumlog.libraries.Wire;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
 import io.quorumlog.process.SharedCluster;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -91,14 +84,6 @@ final class MachineFixture implements BeforeEachCallback, AfterEachCallback {
         return own(builder().build());
     }
 
-    QuorumLogClient client(final Wire wire, final Duration timeout) {
-        return own(builder().servers(wire.address()).timeout(timeout).build());
-    }
-
-    Wire wire() throws IOException {
-        return own(new Wire(cluster.get().clientPort(1)));
-    }
-
     Replica<Counter> open() {
         return open(client(), Counter::new);
     }
@@ -153,23 +138,5 @@ final class MachineFixture implements BeforeEachCallback, AfterEachCallback {
 
     List<String> errors() {
         return logged(Level.SEVERE);
-    }
-
-    void awaitError(final String part) {
-        ProcessCluster.untilTrue(
-                "an error with '" + part + "'", () -> errors().stream().anyMatch(line -> line.contains(part)));
-    }
-
-    static Throwable failureOf(final CompletableFuture<?> future) {
-        final ExecutionException failure =
-                assertThrows(ExecutionException.class, () -> future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
-        return Objects.requireNonNull(failure.getCause());
-    }
-
-    /** Holds back the requests that start with this text until the gate opens. */
-    static Wire.Gate holdBack(final Wire wire, final String start) {
-        final Wire.Gate gate = new Wire.Gate();
-        wire.always(start, node -> gate.pass("") == null ? null : node.call());
-        return gate;
     }
 }
