@@ -3,7 +3,7 @@
  *
  * <p>{@code ClientMain} decides which of them runs. {@code CommandRunner} carries out one command in all three,
  * through its row in {@code CliCommands}. The commands are in the packages {@code log}, {@code stream},
- * {@code queue} and {@code admin}. What they share is in {@code session}.
+ * {@code queue}, {@code machine}, {@code election} and {@code admin}. What they share is in {@code session}.
  * The package {@code text} knows how results look, to a script or to a person. Only
  * {@code Prompt} needs JLine, so that nothing else waits for it to load. Payloads are bytes from one end to the other;
  * neither the locale nor the default charset changes them.
