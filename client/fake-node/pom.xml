@@ -20,5 +20,9 @@
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-codec</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-processes</artifactId>
+    </dependency>
   </dependencies>
 </project>

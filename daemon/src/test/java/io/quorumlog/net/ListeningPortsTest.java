@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,7 +16,7 @@ class ListeningPortsTest {
 
     @Test
     void takenClientPortIsNamedAndThePeerPortIsLeftFree() throws IOException {
-        final int peerPort = TestNode.freePort();
+        final int peerPort = FreePorts.next();
         try (ServerSocket taken = new ServerSocket(0, 1, address)) {
             final IOException e =
                     assertThrows(IOException.class, () -> ListeningPorts.open(address, peerPort, taken.getLocalPort()));

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,9 +16,9 @@ final class MembersClocksTest {
 
     @Test
     void replicaIsNeverHandedAClockThatTheOthersContradict() throws IOException {
-        final int port = TestNode.freePort();
+        final int port = FreePorts.next();
         final TestNode.Peer first = new TestNode.Peer(1, "127.0.0.1", port);
-        final int secondPort = TestNode.freePort();
+        final int secondPort = FreePorts.next();
         final TestNode.Peer second = new TestNode.Peer(2, "127.0.0.1", secondPort);
         try (TestNode three = new TestNode(3, first, second);
                 TestNode two = new TestNode(2, secondPort, first, three.asPeer());

@@ -22,6 +22,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.processes.FreePorts;
 import io.quorumlog.raft.Membership;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -926,7 +927,7 @@ class PeerLinksTest {
         final LogCapture capture = closed(LogCapture.begin());
         final TestNode node;
         final int port;
-        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket server = new ServerSocket(FreePorts.next(), 50, InetAddress.getByName("127.0.0.1"))) {
             port = server.getLocalPort();
             node = closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", port)));
             for (int i = 0; i < 10; i++) {

@@ -7,11 +7,11 @@ import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.processes.FreePorts;
 import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class TestNode implements AutoCloseable {
     private volatile long stoppedNs = RUNNING;
 
     TestNode(final int id, final Peer... peers) throws IOException {
-        this(id, 0, peers);
+        this(id, FreePorts.next(), peers);
     }
 
     TestNode(final int id, final int peerPort, final Peer... peers) throws IOException {
@@ -216,13 +216,7 @@ public final class TestNode implements AutoCloseable {
 
     /** A peer at which nobody listens. */
     static Peer nobody(final int id) throws IOException {
-        return new Peer(id, "127.0.0.1", freePort());
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            return socket.getLocalPort();
-        }
+        return new Peer(id, "127.0.0.1", FreePorts.next());
     }
 
     @Override

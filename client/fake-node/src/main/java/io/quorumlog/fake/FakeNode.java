@@ -2,6 +2,7 @@ package io.quorumlog.fake;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RequestParser;
+import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -63,7 +64,8 @@ public final class FakeNode implements AutoCloseable {
         this.log = log;
         this.first = first;
         try {
-            server = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            // A closed node must refuse connections, so it uses a port that no parallel test can be given.
+            server = sockets.createServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -1,5 +1,6 @@
 package io.quorumlog.fake;
 
+import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -56,7 +57,7 @@ public final class SlowLine implements AutoCloseable {
         this.back = new Direction(bytesPerS);
         this.server = new ServerSocket();
         server.setReceiveBufferSize(BUFFER_BYTES); // what the line has not carried stays with its sender
-        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()));
         daemon(this::acceptAll);
     }
 

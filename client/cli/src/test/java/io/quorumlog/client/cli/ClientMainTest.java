@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.fake.FakeNode;
+import io.quorumlog.processes.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -879,7 +880,7 @@ class ClientMainTest {
     void consoleRunsUntilItIsInterrupted() throws Exception {
         String key = "a-Fixed_key-0123456789-0123456789";
         environment.put("QUORUMLOG_CONSOLE_KEY", key);
-        int port = freePort();
+        int port = FreePorts.next();
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Thread console = new Thread(
                 () -> status.complete(command("web", "--port", String.valueOf(port), "--allow-host", "a.example")));
@@ -903,12 +904,6 @@ class ClientMainTest {
         assertEquals(2, command("web"));
         assertTrue(errors().startsWith("client: QUORUMLOG_CONSOLE_KEY must have at least 32 characters"), errors());
         assertFalse(errors().contains("0123"), errors());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     @Test
