@@ -74,6 +74,7 @@ public final class InfoCommand implements Handler {
     private @Nullable JobDetails details;
 
     private final FailureInfo failures;
+    private int summaryCount;
 
     public InfoCommand(final FailureInfo.Jobs jobs) {
         failures = new FailureInfo(jobs);
@@ -85,6 +86,8 @@ public final class InfoCommand implements Handler {
             scheduled = new ScheduledInfo(arguments);
         } else if (listsPending(arguments.request())) {
             parsePending(arguments);
+        } else if (FailureSummary.isRequested(arguments.request())) {
+            summaryCount = FailureSummary.parseCount(arguments);
         }
     }
 
@@ -151,6 +154,9 @@ public final class InfoCommand implements Handler {
         if (route(request) == Route.LOCAL) {
             return Subcommands.help(HELP, result);
         }
+        if (FailureSummary.isRequested(request)) {
+            return result.blocking(new FailureSummary(request, summaryCount, call));
+        }
         final Streams streams = call.streams();
         // Redis looks for the stream before it checks the options.
         if (!Lookups.select(request, 2, streams)) {
@@ -159,7 +165,7 @@ public final class InfoCommand implements Handler {
         if (FailureInfo.isRequested(request)) {
             return failures.reply(request, call, result);
         }
-        if (ActivityInfo.isRequested(request)) {
+        if (Keyword.ACTIVITY.isAt(request, 1)) {
             return ActivityInfo.describe(request, call, result);
         }
         final ReplyPlan plan = call.newPlan();

@@ -61,8 +61,11 @@ public final class Lookups {
 
     /** For a subcommand whose stream exists. */
     static String noGroup(final Request request) {
-        return "NOGROUP No such consumer group '" + text(request.argumentBytes(3)) + "' for key name '"
-                + text(request.argumentBytes(2)) + "'";
+        return noGroup(request.argumentBytes(2), request.argumentBytes(3));
+    }
+
+    static String noGroup(final byte[] key, final byte[] group) {
+        return "NOGROUP No such consumer group '" + text(group) + "' for key name '" + text(key) + "'";
     }
 
     public static String text(final byte[] name) {

@@ -85,7 +85,12 @@ final class FailureKey {
 
     /** Finds the first row with this prefix. */
     boolean first(final RowMap rows) {
-        return rows.findAfter(buffer, 0, length, row) && hasPrefix();
+        return firstAfter(this, rows);
+    }
+
+    /** Finds the first row with this prefix that comes after another key. */
+    boolean firstAfter(final FailureKey other, final RowMap rows) {
+        return rows.findAfter(other.buffer, 0, other.length, row) && hasPrefix();
     }
 
     /** Moves to the next row with this prefix. The rows must be unchanged since the last lookup. */

@@ -110,9 +110,9 @@ public final class FailureRecords {
         return texts.uses(failure.job(), failure.reason());
     }
 
-    /** Those of the selected group. */
-    public GroupFailures ofGroup() {
-        return new GroupFailures(groups.row(), store.rows());
+    /** Starts to look for the selected group's latest failures, or for the latest of each reason. */
+    public GroupFailures surveyGroup(final int most, final boolean isByReason) {
+        return new GroupFailures(groups.row(), store.rows(), most, isByReason);
     }
 
     public FailureFigures figures() {

@@ -4,67 +4,87 @@ import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.JobKey;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.WorkBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 
-/** Summarizes the selected group's records, without the timeouts. It visits all of them, but its memory depends only on the result's size. */
+/**
+ * A survey of one group's records, without the timeouts. It visits all of them in slices, but its memory depends only on the result's size.
+ * Like a SCAN, it may miss a record that is added, moved or deleted between two slices.
+ */
 public final class GroupFailures {
-    private final GroupRow group;
+    /** About a millisecond of work. */
+    private static final int STEPS_PER_SLICE = 8 * 1024;
+
+    private final long stream;
+    private final long group;
     private final RowMap rows;
+    private final int most;
     private final FailureKey key = new FailureKey();
 
-    GroupFailures(final GroupRow group, final RowMap rows) {
-        this.group = group;
+    /** The key after which the next slice starts. */
+    private final FailureKey passed = new FailureKey();
+
+    /** A ranking gets only the places that those before it have left. */
+    private final List<Newest> rankings;
+
+    /** If there are too many reasons, each pattern gets one place before any gets a second. */
+    GroupFailures(final GroupRow group, final RowMap rows, final int most, final boolean isByReason) {
+        stream = group.streamNumber;
+        this.group = group.number;
         this.rows = rows;
+        this.most = most;
+        passed.records(stream, this.group);
+        rankings = isByReason
+                ? List.of(new Newest(most, FailureRow::pattern), new Newest(most, FailureRow::reason))
+                : List.of(new Newest(most, FailureKey::number));
     }
 
-    /** Newest first. */
-    public List<Failure> latest(final int most) {
-        final Newest latest = new Newest(most, FailureKey::number);
-        visit(latest::offer);
-        return decode(latest.result());
+    public boolean isOf(final GroupRow other) {
+        return other.streamNumber == stream && other.number == group;
     }
 
-    /** The latest record of each reason, newest first. If there are too many, each pattern gets one place before any gets a second. */
-    public List<Failure> byReason(final int most) {
-        final Newest patterns = new Newest(most, FailureRow::pattern);
-        final Newest reasons = new Newest(most, FailureRow::reason);
-        visit(row -> {
-            patterns.offer(row);
-            reasons.offer(row);
-        });
-        final List<Entry> chosen = new ArrayList<>(patterns.result());
-        final LongHashSet numbers = new LongHashSet();
-        chosen.forEach(entry -> numbers.add(entry.number));
-        for (final Entry entry : reasons.result()) {
-            if (chosen.size() < most && !numbers.contains(entry.number)) {
-                chosen.add(entry);
+    /** Visits further records, and returns whether it has reached the end. */
+    public boolean visitSlice(final WorkBudget work) {
+        final long end = Math.min(work.endOfSlice(), work.steps() + STEPS_PER_SLICE);
+        for (boolean has = key.records(stream, group).firstAfter(passed, rows); has; has = key.next(rows)) {
+            for (int i = 0; i < rankings.size() && hasReason(key.row); i++) {
+                rankings.get(i).offer(key.row);
+            }
+            if (work.steps() >= end) {
+                passed.record(FailureKey.job(key.row), FailureKey.number(key.row));
+                return false;
             }
         }
-        chosen.sort(Entry.NEWEST_FIRST);
-        return decode(chosen);
+        return true;
     }
 
-    private void visit(final Consumer<Row> visitor) {
-        for (boolean has = key.records(group.streamNumber, group.number).first(rows); has; has = key.next(rows)) {
-            if (FailureRow.reason(key.row) != Failure.NO_TEXT) {
-                visitor.accept(key.row);
+    /** The chosen records that still exist, newest first. */
+    public List<Failure> result() {
+        final Set<Entry> chosen = new TreeSet<>(Entry.NEWEST_FIRST);
+        for (final Newest ranking : rankings) {
+            for (final Entry entry : ranking.result()) {
+                if (chosen.size() < most) {
+                    chosen.add(entry);
+                }
             }
         }
-    }
-
-    private List<Failure> decode(final List<Entry> entries) {
         final List<Failure> failures = new ArrayList<>();
-        for (final Entry entry : entries) {
-            key.record(entry.job, entry.number).find(rows);
-            failures.add(FailureRow.decode(key.row));
+        for (final Entry entry : chosen) {
+            if (key.record(entry.job, entry.number).find(rows) && hasReason(key.row)) {
+                failures.add(FailureRow.decode(key.row));
+            }
         }
         return failures;
+    }
+
+    private static boolean hasReason(final Row row) {
+        return FailureRow.reason(row) != Failure.NO_TEXT;
     }
 
     private record Entry(long kind, JobKey job, long number) {
