@@ -222,11 +222,8 @@ final class Follower extends Role {
     }
 
     /** Gives the candidate that got this member's pre-vote a head start: two that campaign at once split the votes. */
-    void yieldToCandidate() {
-        if (earlyDeadlineNs != NEVER) {
-            earlyDeadlineNs = Math.max(
-                    earlyDeadlineNs, raft.nowNs() + raft.electionTimer().headStartNs());
-        }
+    void yieldToCandidate(final long untilNs) {
+        earlyDeadlineNs = Math.max(earlyDeadlineNs, untilNs);
     }
 
     /** Campaigns after a delay, unless a leader is heard before. For use when there are signs that nobody leads. */

@@ -339,6 +339,7 @@ final class Leader extends Role {
             heartbeats.endInterval(log.lastIndex());
             progress.onHeartbeat();
             blankFollowers.advance();
+            raft.electionTimer().onHeartbeatSent(raft.nowNs());
             heartbeats.fire(raft.nowNs(), isQuiescent() && progress.haveAllConnectedAnswered(readIndex.round()));
         }
     }

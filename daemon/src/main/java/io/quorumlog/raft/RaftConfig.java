@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
  * @param memberId this member
  * @param membership the configured members, including this one; the log overrides them
  * @param heartbeatNs longest time between two messages of a leader that is not at rest
- * @param electionTimeoutNs shortest time without a leader after which a follower campaigns; each wait is drawn from one
- *     to two of it (thesis 3.4)
+ * @param electionTimeoutNs shortest time without a leader after which a follower campaigns; see
+ *     {@link ElectionTimer}
  * @param longestCampaignNs how long a candidate counts votes at most. The same on all members, so this is no setting:
  *     leaders rely on it ({@link BlankFollower})
  * @param clusterIdentity payload of the entry that names the cluster, if this member becomes the first leader of a new

@@ -68,9 +68,9 @@ final class RaftLimits {
     static final int COMMIT_NOTICE_SHARE = 10;
 
     /**
-     * Share of an election timeout between the campaigns of followers whose connection to the leader broke. The first
-     * one campaigns at once, the others in turn, so that they do not collide. The share is long compared with a
-     * message's way, and short compared with a timeout.
+     * Share of an election timeout between the campaigns of followers that have lost their leader. They campaign in
+     * turn, so that they do not collide. The share is long compared with a message's way, and short compared with a
+     * timeout.
      */
     static final int CAMPAIGN_TURN_SHARE = 60;
 

@@ -48,8 +48,9 @@ final class VotePolicy {
             heldPreVote.hold(from, request, raft.nowNs());
         }
         final boolean winsTie = winsTie(from, request);
+        final boolean isUpToDate = isUpToDate(request.lastTerm(), request.lastIndex());
         final boolean granted = request.term() > raft.term()
-                && isUpToDate(request.lastTerm(), request.lastIndex())
+                && isUpToDate
                 && !keepsLeader
                 && !winsTie
                 && blankState.allowsVoteFor(request)
@@ -61,10 +62,10 @@ final class VotePolicy {
             leader.onTransferAgreed();
         }
         raft.sender().sendPreVoteReply(from, request, granted);
-        if (winsTie) {
+        if ((winsTie || !isUpToDate) && raft.currentRole() instanceof PreCandidate own) {
             // The rival may have refused this member while it still heard the leader. It no longer does, and this
             // refusal makes it wait, so ask it again.
-            ((PreCandidate) raft.currentRole()).ask(raft.members().slotOf(from));
+            own.ask(raft.members().slotOf(from));
         }
     }
 
@@ -95,11 +96,12 @@ final class VotePolicy {
             return;
         }
         hasDeferred = true;
-        timer.waitForCampaign(raft.nowNs());
+        final long headStartNs = timer.headStartNs();
+        timer.postponeTo(raft.nowNs() + headStartNs);
         if (role instanceof Follower follower) {
-            follower.yieldToCandidate();
+            follower.yieldToCandidate(raft.nowNs() + headStartNs);
         } else {
-            raft.retryElectionAfter(timer.headStartNs(), "leaves the election to " + candidate);
+            raft.retryElectionAfter(headStartNs, "leaves the election to " + candidate);
         }
     }
 

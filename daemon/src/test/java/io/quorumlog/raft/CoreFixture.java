@@ -31,6 +31,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class CoreFixture {
     static final long HEARTBEAT_MS = 50;
     static final long ELECTION_TIMEOUT_MS = 300;
+    /** The time between the campaigns of two followers that have lost their leader. */
+    static final long STAGGER_MS = 5;
 
     private static final int NO_ONE = 0;
     private static final long MILLISECOND_NS = 1_000_000;

@@ -2,6 +2,7 @@ package io.quorumlog.raft;
 
 import static io.quorumlog.raft.CoreFixture.ELECTION_TIMEOUT_MS;
 import static io.quorumlog.raft.CoreFixture.HEARTBEAT_MS;
+import static io.quorumlog.raft.CoreFixture.STAGGER_MS;
 import static io.quorumlog.raft.Messages.appendEntries;
 import static io.quorumlog.raft.Messages.appendReply;
 import static io.quorumlog.raft.Messages.preVoteReply;
@@ -119,10 +120,9 @@ class RaftThesisTest {
         @Test
         void followerCampaignsAfterItsTimeoutAndNotBefore() {
             final CoreFixture fixture = CoreFixture.puppets(3, 1, 1);
-            fixture.draws(1, 500);
             fixture.receive(1, appendEntries(2, 1, 1, 1, 0));
 
-            fixture.advance(ELECTION_TIMEOUT_MS * 3 / 2 - 1);
+            fixture.advance(ELECTION_TIMEOUT_MS + STAGGER_MS - 1);
             fixture.fire(1);
             assertEquals(RoleKind.FOLLOWER, fixture.role(1));
 
@@ -131,15 +131,16 @@ class RaftThesisTest {
             assertEquals(RoleKind.PRE_CANDIDATE, fixture.role(1));
         }
 
-        /** 3.4: each timeout is drawn anew, between one and two of the shortest (row 34: equal timeouts split for ever). */
+        /** 3.4: a repeated election waits for one to two timeouts, drawn anew (row 34: equal timeouts split for ever). */
         @Test
         void electionTimeoutIsDrawnAnewEachTime() {
             final CoreFixture fixture = CoreFixture.puppets(3, 1, 1);
+            fixture.receive(1, appendEntries(2, 1, 1, 1, 0));
+            fixture.draws(1, 0, 999, 250);
+            fixture.timeout(1);
 
-            fixture.draws(1, 0, 0, 999, 0, 250, 0);
             for (final long expectedMs : new long[] {300, 599, 375}) {
                 final long beforeMs = fixture.nowMs();
-                fixture.receive(1, appendEntries(2, 1, 1, 1, 0));
                 fixture.timeout(1);
                 assertEquals(RoleKind.PRE_CANDIDATE, fixture.role(1));
                 assertEquals(expectedMs, fixture.nowMs() - beforeMs, 1);
@@ -280,7 +281,9 @@ class RaftThesisTest {
             assertEquals(deadlineNs + 10_000_000, fixture.core(1).deadlineNs());
             fixture.advance(10);
             fixture.receive(1, appendEntries(3, 5, 2, 4, 0));
-            assertEquals(deadlineNs + 20_000_000, fixture.core(1).deadlineNs());
+            assertEquals(
+                    (fixture.nowMs() + ELECTION_TIMEOUT_MS + STAGGER_MS) * 1_000_000,
+                    fixture.core(1).deadlineNs());
         }
 
         /** 3.4 (row 9): votes are a set: one that comes twice counts once. */
@@ -763,10 +766,10 @@ class RaftThesisTest {
         @Test
         void candidateAsksOnceItsOwnVoteIsDurable() {
             final CoreFixture fixture = CoreFixture.puppets(3, 1, 1);
-            fixture.draws(1, 0);
             fixture.receive(1, appendEntries(2, 1, 1, 1, 0, 1));
+            fixture.cut(1, 2);
             fixture.timeout(1);
-            fixture.receive(1, preVoteReply(2, 1, 2, true));
+            fixture.receive(1, preVoteReply(3, 1, 2, true));
             fixture.dropAll();
 
             fixture.flushTo(1, 1);

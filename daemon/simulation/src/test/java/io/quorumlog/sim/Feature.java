@@ -52,13 +52,20 @@ enum Feature {
     /** XOWN, XPROTECT and writes by mistake. See {@link SimProtectionClient}. */
     PROTECTION(40),
     /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
-    OPERATOR_MISTAKES(0);
+    OPERATOR_MISTAKES(0),
+    /** Another script, which no seed draws. See {@link SilentLeaders}. */
+    SILENT_LEADERS(0);
 
     /** How often a seed draws it, in percent of the usual rate. */
     final int weight;
 
     Feature(final int weight) {
         this.weight = weight;
+    }
+
+    /** Whether it runs without other features and without random faults. */
+    boolean isScript() {
+        return weight == 0;
     }
 
     /** Its name on the command line. */

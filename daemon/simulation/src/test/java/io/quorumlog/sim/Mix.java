@@ -43,8 +43,10 @@ record Mix(Set<Feature> features) {
         if (all.contains(Feature.JOB_ACTIONS)) {
             all.add(Feature.WORKERS);
         }
-        if (all.contains(Feature.OPERATOR_MISTAKES) && all.size() > 1) {
-            throw new IllegalArgumentException("operator-mistakes is a script, and runs without other features");
+        for (final Feature feature : all) {
+            if (feature.isScript() && all.size() > 1) {
+                throw new IllegalArgumentException(feature.text() + " is a script, and runs without other features");
+            }
         }
         features = all;
     }
@@ -75,15 +77,18 @@ record Mix(Set<Feature> features) {
         if (without.stream().anyMatch(forced::has)) {
             throw new IllegalArgumentException("an excluded feature is among the forced ones, " + forced);
         }
+        if (with.stream().anyMatch(Feature::isScript)) {
+            return forced;
+        }
         final SimRandom random = new SimRandom(Long.reverse(seed));
         final boolean isScript = random.percent(OPERATOR_MISTAKES_PERCENT) && with.isEmpty();
-        if (forced.has(Feature.OPERATOR_MISTAKES) || (isScript && !without.contains(Feature.OPERATOR_MISTAKES))) {
+        if (isScript && !without.contains(Feature.OPERATOR_MISTAKES)) {
             return of(Feature.OPERATOR_MISTAKES);
         }
         final int density = DENSITIES.get(random.below(DENSITIES.size()));
         final Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (final Feature feature : Feature.values()) {
-            if (feature.weight > 0 && random.percent(density * feature.weight / 100)) {
+            if (!feature.isScript() && random.percent(density * feature.weight / 100)) {
                 features.add(feature);
             }
         }

@@ -21,7 +21,8 @@ class MixTest {
         final List<Mix> mixes =
                 LongStream.range(from, from + SEEDS).mapToObj(Mix::draw).toList();
 
-        final Set<Feature> combinable = EnumSet.complementOf(EnumSet.of(Feature.OPERATOR_MISTAKES));
+        final Set<Feature> combinable =
+                EnumSet.complementOf(EnumSet.of(Feature.OPERATOR_MISTAKES, Feature.SILENT_LEADERS));
         for (final Feature one : combinable) {
             for (final Feature other : combinable) {
                 assertTrue(mixes.stream().anyMatch(mix -> mix.has(one) && mix.has(other)), one + " with " + other);

@@ -224,11 +224,14 @@ final class Simulation {
                 queue.at(0, node::start);
             }
             if (has(Feature.OPERATOR_MISTAKES)) {
-                healed = true;
-                stalls.onFault();
-                plan.ways.shorten(BLANK_SHARE);
+                beginScript();
                 new OperatorMistakes(this, clients[0], new SimCaller(this, ++lastClientId, laterClients.split()))
                         .run(laterClients);
+                return;
+            }
+            if (has(Feature.SILENT_LEADERS)) {
+                beginScript();
+                new SilentLeaders(this, clients[0], laterClients).run();
                 return;
             }
             if (has(Feature.PLAIN_ENTRIES)) {
@@ -322,6 +325,13 @@ final class Simulation {
         } finally {
             tally.ended(step, queue.nowNs());
         }
+    }
+
+    /** A script runs in a healthy cluster, and causes its own faults. */
+    private void beginScript() {
+        healed = true;
+        stalls.onFault();
+        plan.ways.shorten(BLANK_SHARE);
     }
 
     /** Runs up to a number of events; the end is not reached, and not checked, where there are more. */

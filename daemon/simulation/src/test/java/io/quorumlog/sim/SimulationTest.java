@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** A sample of seeds with plain entries, and the operator's mistakes. {@link DeterminismTest} has seeds that draw their own mix. */
+/** A sample of seeds with plain entries, and the scripts. {@link DeterminismTest} has seeds that draw their own mix. */
 class SimulationTest {
     private static final long SAMPLE_SEEDS = 80;
     private static final int MISTAKE_SEEDS = 30;
+    private static final int SILENCE_SEEDS = 30;
 
     /** Takes the seeds that follow those of {@link LongSimulationTest}. */
     @Test
@@ -22,5 +23,11 @@ class SimulationTest {
         assertTrue(SeedRange.run(1, MISTAKE_SEEDS, seed -> Mix.of(Feature.OPERATOR_MISTAKES))
                         .events()
                 > 100 * MISTAKE_SEEDS);
+    }
+
+    @Test
+    void silentLeaderIsSucceededAfterOneTimeoutAndARepeatedStallIsTolerated() {
+        final Tally tally = SeedRange.run(1, SILENCE_SEEDS, seed -> Mix.of(Feature.SILENT_LEADERS));
+        assertTrue(tally.events() > 100 * SILENCE_SEEDS);
     }
 }

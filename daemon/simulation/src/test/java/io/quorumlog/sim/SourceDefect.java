@@ -21,6 +21,7 @@ import static io.quorumlog.sim.Feature.POLICIES;
 import static io.quorumlog.sim.Feature.PROTECTION;
 import static io.quorumlog.sim.Feature.QUEUES;
 import static io.quorumlog.sim.Feature.RECURRING_MODES;
+import static io.quorumlog.sim.Feature.SILENT_LEADERS;
 import static io.quorumlog.sim.Feature.STREAMS;
 import static io.quorumlog.sim.Feature.TRACKED_JOBS;
 import static io.quorumlog.sim.Feature.TRANSACTIONS;
@@ -133,6 +134,22 @@ enum SourceDefect implements KnownMistake {
             "if (message instanceof VoteRequest request && request.isPreVote()) {",
             "if (message instanceof VoteRequest) { resetElectionTimer(); }"
                     + " if (message instanceof VoteRequest request && request.isPreVote()) {"),
+    FOLLOWER_THAT_WAITS_AT_RANDOM(
+            "79",
+            "a follower adds a random delay to its election timeout, although no election has failed",
+            Mix.of(SILENT_LEADERS),
+            Set.of("SilenceCostsOneTimeout"),
+            "raft/Raft.java",
+            "electionTimer.onLeaderHeard(role.leaderId(), nowNs);",
+            "electionTimer.onLeaderHeard(role.leaderId(), nowNs); resetElectionTimer();"),
+    LEADER_THAT_FORGETS_ITS_OWN_STALL(
+            "79",
+            "a leader that was deposed for a stall campaigns as soon as its successor stalls",
+            Mix.of(SILENT_LEADERS),
+            Set.of("RepeatedStallsAreTolerated"),
+            "raft/Leader.java",
+            "raft.electionTimer().onHeartbeatSent(raft.nowNs());",
+            ""),
     WAITS_THAT_FORGET_THE_WAY(
             "38",
             "members that are far apart wait for each other no longer than those that stand side by side",
