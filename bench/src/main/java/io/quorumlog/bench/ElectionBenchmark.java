@@ -102,7 +102,7 @@ public class ElectionBenchmark {
     public void kill() throws IOException {
         repair = () -> cluster.restart(leader);
         cluster.kill(leader);
-        probe.awaitAppend();
+        awaitAppend();
     }
 
     /** The leader falls silent, its connections stay ({@code SIGSTOP}). */
@@ -110,7 +110,7 @@ public class ElectionBenchmark {
     public void silence() throws IOException {
         repair = () -> cluster.resume(leader);
         cluster.pause(leader);
-        probe.awaitAppend();
+        awaitAppend();
     }
 
     /** The leader is stopped as an operator would ({@code SIGTERM}). */
@@ -118,7 +118,7 @@ public class ElectionBenchmark {
     public void stop() throws IOException {
         repair = () -> cluster.restart(leader);
         cluster.terminate(leader);
-        probe.awaitAppend();
+        awaitAppend();
     }
 
     /** The leader is told to hand over ({@code TRANSFER}). */
@@ -126,7 +126,17 @@ public class ElectionBenchmark {
     public void transfer() throws IOException {
         repair = leaderQuery::receive;
         leaderQuery.send("TRANSFER " + cluster.next(leader));
-        probe.awaitAppend();
+        awaitAppend();
+    }
+
+    private void awaitAppend() throws IOException {
+        try {
+            probe.awaitAppend();
+        } catch (final IOException e) {
+            final String failure = "no append after the change of leader " + leader + ": " + e.getMessage() + "\n"
+                    + probe.lastReplies();
+            throw new IOException(failure + "\nEach member's STATUS and log are in " + cluster.saveReport(failure), e);
+        }
     }
 
     /** Makes the cluster whole again. */

@@ -1,7 +1,9 @@
 package io.quorumlog.bench.cluster;
 
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.FreePorts;
+import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -198,9 +200,14 @@ public final class LocalCluster implements AutoCloseable {
         process(id).destroy();
     }
 
-    /** SIGSTOP. */
+    /** Sends SIGSTOP, and waits until the process is frozen. */
     public void pause(final int id) {
         processes.get(id).signal("STOP");
+        processes.await("node " + id + " is frozen", () -> isFrozen(id));
+    }
+
+    private boolean isFrozen(final int id) {
+        return new OsProcess(process(id).pid()).isPaused();
     }
 
     /** SIGCONT. */
@@ -226,6 +233,31 @@ public final class LocalCluster implements AutoCloseable {
 
     public Path dataDirectory(final int id) {
         return processes.directory().resolve("node-" + id);
+    }
+
+    /** Saves a failure's text with each member's state, STATUS and log in a file that outlives the cluster, and returns it. */
+    public Path saveReport(final String failure) throws IOException {
+        final StringBuilder report = new StringBuilder(failure + "\n");
+        for (int id = 1; id <= addresses.size(); id++) {
+            report.append("---- STATUS of node " + id + " at " + address(id) + "\n" + statusText(id) + "\n");
+            report.append("---- log of node " + id + "\n" + processes.get(id).output() + "\n");
+        }
+        return Files.writeString(Files.createTempFile(directory(), "failure", ".txt"), report);
+    }
+
+    private String statusText(final int id) {
+        if (!process(id).isAlive()) {
+            return "none: its process has ended";
+        }
+        if (isFrozen(id)) {
+            return "none: its process is frozen";
+        }
+        try (NodeQuery query = new NodeQuery(address(id))) {
+            final Reply reply = query.ask("STATUS");
+            return reply instanceof Reply.Bulk status ? status.text() : reply.toString();
+        } catch (final IOException e) {
+            return "none: " + e;
+        }
     }
 
     /** Ends all members, paused ones too, and deletes what they wrote. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Measures failover by sending an append to every member until one acknowledges it. It adds only a pause of
@@ -45,6 +46,11 @@ public final class FailoverProbe implements AutoCloseable {
         throw new IOException("no acknowledgement within " + TimeUnit.NANOSECONDS.toSeconds(PATIENCE_NS) + " s");
     }
 
+    /** Returns a line for each member, with its last reply and whether an append still waits for one. */
+    public String lastReplies() {
+        return members.stream().map(Asked::describe).collect(Collectors.joining("\n"));
+    }
+
     @Override
     public void close() {
         for (final Asked member : members) {
@@ -58,6 +64,7 @@ public final class FailoverProbe implements AutoCloseable {
         private boolean isAsked;
         private boolean isPausing;
         private long refusedNs;
+        private Reply lastReply;
 
         Asked(final InetSocketAddress address) throws IOException {
             connection = NodeQuery.connect(address, Access.ANONYMOUS, PATIENCE_NS);
@@ -73,10 +80,16 @@ public final class FailoverProbe implements AutoCloseable {
             if (reply == null) {
                 return false;
             }
+            lastReply = reply;
             isAsked = false;
             isPausing = true;
             refusedNs = nowNs;
             return reply instanceof Reply.Number;
+        }
+
+        String describe() {
+            final String reply = lastReply == null ? " has not replied" : " last replied " + lastReply;
+            return connection.address() + reply + (isAsked ? "; an append is in flight" : "");
         }
     }
 }
