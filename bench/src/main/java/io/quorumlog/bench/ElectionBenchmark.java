@@ -105,10 +105,16 @@ public class ElectionBenchmark {
         awaitAppend();
     }
 
-    /** The leader falls silent, its connections stay ({@code SIGSTOP}). */
+    /**
+     * The leader falls silent, and its connections stay ({@code SIGSTOP}). It is then restarted like a machine that has
+     * died, because after a leader that merely stalled, the followers would wait longer in the next measurement.
+     */
     @Benchmark
     public void silence() throws IOException {
-        repair = () -> cluster.resume(leader);
+        repair = () -> {
+            cluster.kill(leader);
+            cluster.restart(leader);
+        };
         cluster.pause(leader);
         awaitAppend();
     }
