@@ -61,7 +61,8 @@ final class BenchProgramsIT extends BenchScript {
                         .matches("(?s)(.*send-far, jobs per second\\s+quorumlog +[1-9]){3}"
                                 + ".*BullMQ .* reaches \\d"
                                 + "(.*tracked-[^\\n]*\\n([^\\n]*divided by BullMQ: \\d[^\\n]*\\n){3}){2}"
-                                + "(.*producer \\d.*worker \\d){3}.*"),
+                                + "(.*producer \\d.*worker \\d){3}"
+                                + ".*Appends +\\d.*A tail +\\d.*Proposals +\\d.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }

@@ -22,27 +22,6 @@ import java.util.function.ToIntFunction;
 public final class JavaLoads {
     private static final Map<String, String> JOB = Map.of("text", "x".repeat(230));
 
-    private static final class Gaps {
-        private long lastNs = System.nanoTime();
-        private long longestNs;
-        private int count;
-
-        synchronized void note() {
-            final long nowNs = System.nanoTime();
-            longestNs = Math.max(longestNs, nowNs - lastNs);
-            lastNs = nowNs;
-            count++;
-        }
-
-        synchronized int count() {
-            return count;
-        }
-
-        synchronized double longest() {
-            return longestNs / 1e9;
-        }
-    }
-
     private JavaLoads() {}
 
     public static void main(final String[] arguments) throws IOException, InterruptedException, ExecutionException {
@@ -104,10 +83,14 @@ public final class JavaLoads {
         }
     }
 
-    /** Sends until the next line, and returns the longest pause of the producer and of a worker with its own client. */
+    /**
+     * Sends until the next line. Returns the longest pause of the producer and of a worker with its own client, followed
+     * by those of {@link LogPauses}.
+     */
     private static String pause(final String servers, final BufferedReader input)
-            throws IOException, InterruptedException {
-        try (Jobs producer = Jobs.connect(servers);
+            throws IOException, InterruptedException, ExecutionException {
+        try (LogPauses log = new LogPauses(servers);
+                Jobs producer = Jobs.connect(servers);
                 Jobs consumer = Jobs.connect(servers)) {
             final JobQueue queue = producer.declare(UUID.randomUUID().toString());
             final Gaps sent = new Gaps();
@@ -123,7 +106,7 @@ public final class JavaLoads {
             while (ran.count() < sent.count()) {
                 Thread.sleep(10);
             }
-            return sent.longest() + " " + ran.longest();
+            return sent.longest() + " " + ran.longest() + " " + log.finish();
         }
     }
 }

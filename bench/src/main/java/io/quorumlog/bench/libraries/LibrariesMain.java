@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
         name = "scripts/bench libraries",
         description = {
             "Measures the JavaScript library beside BullMQ, Celery on both brokers, and each library's pause after a killed"
-                    + " and a silent leader.",
+                    + " and a silent leader. Those two rows also have the Java client's appends, a tail, and a state machine's proposals.",
             "The send rows last for --seconds, and the others have a fixed number of jobs. Send and work rows without a language are JavaScript's."
                     + " A far row has 1,000 senders and a delay of 20 ms each way. The row sends selects all send rows.",
             "The tracked rows compare all three languages with BullMQ's job IDs and kept results. In tracked-16, a worker with a concurrency of 16"
@@ -224,6 +224,9 @@ public final class LibrariesMain implements Callable<Integer> {
         printPauses("Java", java.get(0));
         printPauses("Python", python.get(0));
         printPauses("JavaScript", javaScript.get(0));
+        printPause("Appends", java.get(0).figures(2));
+        printPause("A tail", java.get(0).figures(3));
+        printPause("Proposals", java.get(0).figures(4));
         programs.forEach(LoadProgram::reset);
     }
 
@@ -231,6 +234,10 @@ public final class LibrariesMain implements Callable<Integer> {
         System.out.printf(
                 "  %-14s producer %s, worker %s%n",
                 language, summary("%.2f", program.figures(0)), summary("%.2f", program.figures(1)));
+    }
+
+    private static void printPause(final String load, final List<Double> pauses) {
+        System.out.printf("  %-14s %s%n", load, summary("%.2f", pauses));
     }
 
     private static void loseLeader(
