@@ -12,7 +12,7 @@ const {JobsError} = require('../src/values/errors.js');
 const {sharedCases} = require('../test-support/shared-cases.js');
 
 const NAMES = ['a', 'b', 'c', 'd'];
-const DEFAULTS = {state: 'up', cluster: 'x', term: '5', leader: 'a', members: 'abc', index: '0'};
+const DEFAULTS = {state: 'up', cluster: 'x', term: '5', leader: 'a', members: 'abc', index: '0', delay: '0'};
 const logger = {info() {}, warn() {}, error() {}};
 
 /** @param {string} name */
@@ -43,6 +43,44 @@ class Scenario {
     settings = readSettings({logger});
     finder = new LeaderFinder(this.settings);
     found = parseStatus('');
+    now = 0;
+
+    /** @param {import('node:test').TestContext} t */
+    constructor(t) {
+        const scenario = this;
+        /** @this {Connection} */
+        async function open() {
+            scenario.open(this);
+        }
+        t.mock.method(Connection.prototype, 'open', open);
+        t.mock.method(performance, 'now', () => this.now);
+    }
+
+    /** @param {Connection} connection */
+    open(connection) {
+        const [name] = connection.address.split(':');
+        const delayMs = Number(this.nodes[name].delay);
+        this.now += Math.min(delayMs, connection.patienceMs);
+        if (delayMs > connection.patienceMs) {
+            connection.close('does not answer');
+            throw connection.failure;
+        }
+        connection.status = statusOf(name, this.nodes[name]);
+    }
+
+    /**
+     * Returns how many milliseconds the steps have taken on the scenario's clock.
+     * @param {string[]} steps
+     */
+    async run(...steps) {
+        const start = this.now;
+        for (const step of steps) {
+            const [question, expected = ''] = step.split(' -> ');
+            const actual = await this.answer(question.split(' '));
+            assert.equal(`${question} -> ${actual}`, `${question} -> ${expected}`);
+        }
+        return this.now - start;
+    }
 
     /** @param {string[]} words */
     async answer([step, names, ...values]) {
@@ -57,6 +95,8 @@ class Scenario {
                 return '';
             case 'find':
                 return this.find();
+            case 'retry':
+                return this.find().then(found => (found === 'none' ? this.find() : found));
             case 'ask':
                 return this.finder.open(new Connection(`${names}:1`, this.settings, 1)).then(
                     () => 'accepted',
@@ -75,7 +115,7 @@ class Scenario {
         try {
             this.found = (await this.finder.find(() => false)).status;
         } catch (error) {
-            return error.kind === 'unauthenticated' ? 'refused' : error.message;
+            return error.kind === 'unauthenticated' ? 'refused' : 'none';
         }
         return NAMES[this.found.nodeId - 1];
     }
@@ -83,17 +123,33 @@ class Scenario {
 
 for (const [heading, ...steps] of sharedCases('leader.txt')) {
     test(heading, async t => {
-        const scenario = new Scenario();
-        /** @this {Connection} */
-        async function open() {
-            const [name] = this.address.split(':');
-            this.status = statusOf(name, scenario.nodes[name]);
-        }
-        t.mock.method(Connection.prototype, 'open', open);
-        for (const step of steps) {
-            const [question, expected = ''] = step.split(' -> ');
-            const actual = await scenario.answer(question.split(' '));
-            assert.equal(`${question} -> ${actual}`, `${question} -> ${expected}`);
-        }
+        await new Scenario(t).run(...steps);
     });
 }
+
+test('the time for a handshake doubles up to a limit, until the node is fast again', async t => {
+    const scenario = new Scenario(t);
+    await scenario.run('given b', 'set a delay=99000');
+    for (const expected of [1000, 2000, 4000, 8000, 8000]) {
+        assert.equal(await scenario.run('find -> none'), expected);
+    }
+    assert.equal(await scenario.run('set a delay=0', 'find -> a', 'set a delay=99000', 'find -> none'), 1000);
+});
+
+test('a silent node gets no more time while the others do not name it', async t => {
+    const scenario = new Scenario(t);
+    await scenario.run('given abc', 'set a delay=99000', 'retry -> none');
+    assert.equal(await scenario.run('set bc leader=', 'find -> none'), 1000);
+    assert.equal(await scenario.run('set b leader=c', 'find -> none'), 1000);
+    assert.equal(await scenario.run('set c leader=c', 'find -> c'), 0);
+});
+
+test('a slow leader is used at an address that no member advertises', async t => {
+    await new Scenario(t).run('given bd', 'set a state=down', 'set d leader=d delay=1100', 'retry -> d');
+});
+
+test('after a third of the timeout, a search gives no node more time', async t => {
+    const scenario = new Scenario(t);
+    await scenario.run('given abc', 'set abc delay=99000', 'retry -> none', 'find -> none');
+    assert.equal(await scenario.run('find -> none'), 8000 + 2000 + 1000);
+});

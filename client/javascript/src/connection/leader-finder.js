@@ -2,25 +2,23 @@
 
 'use strict';
 
+/** @import {Status} from './status.js' */
 const {Cluster} = require('./cluster.js');
 const {Connection} = require('./connection.js');
 const {clientClosed, hasCode, isRetriable, JobsError} = require('../values/errors.js');
+const {HandshakeTimes} = require('./handshake-times.js');
 const {LeaderWatch} = require('./leader-watch.js');
-const {USUAL_MS} = require('./patience.js');
-
-/** A greeting has less time than a request, because other nodes may answer. */
-const GREETING_MS = 1000;
 
 /**
  * A refusal counts only if no other node may still become the leader.
  * @param {Map<string, Error>} troubles by address
- * @param {string[]} named the leader's address according to each node that has answered, which may be empty
+ * @param {Status[]} answers
  */
-function searchError(troubles, named) {
-    const advertised = named.findLast(Boolean);
+function searchError(troubles, answers) {
+    const advertised = answers.map(answer => answer.leaderAddress).findLast(Boolean);
     for (const [node, error] of troubles) {
         const isRefusal = error instanceof JobsError && !isRetriable(error);
-        if (isRefusal && (named.length === 0 || node === advertised)) {
+        if (isRefusal && (answers.length === 0 || node === advertised)) {
             return error;
         }
     }
@@ -33,7 +31,7 @@ function searchError(troubles, named) {
 
 class LeaderFinder {
     #settings;
-    #greetingMs = GREETING_MS;
+    #handshakeTimes = new HandshakeTimes();
 
     /** @param {import('./settings.js').Settings} settings */
     constructor(settings) {
@@ -50,37 +48,36 @@ class LeaderFinder {
     async find(isClosed, options) {
         /** @type {Map<string, Error>} */
         const troubles = new Map();
-        /** @type {string[]} */
-        const named = [];
-        let hasTimedOut = false;
+        /** @type {Status[]} */
+        const answers = [];
+        // Nothing else ends a search, so it must fit into a call's timeout.
+        const deadline = performance.now() + this.#settings.timeout / 3;
         while (!isClosed()) {
             const node = this.cluster.candidates().find(each => !troubles.has(each));
             if (!node) {
-                this.#greetingMs = hasTimedOut && named.length === 0 ? this.#slowGreetingMs() : this.#greetingMs;
-                throw searchError(troubles, named);
+                throw searchError(troubles, answers);
             }
-            const connection = new Connection(node, this.#settings, this.#greetingMs, options);
+            const startedAt = performance.now();
+            const grantedMs = this.#handshakeTimes.of(node, answers, deadline - startedAt);
+            const connection = new Connection(node, this.#settings, grantedMs, options);
             try {
                 await this.open(connection);
+                this.#handshakeTimes.onAnswer(node, performance.now() - startedAt);
                 if (connection.status.isLeader && !isClosed()) {
-                    this.#greetingMs = GREETING_MS;
                     connection.onOverdue = () => this.watch.onOverdue(connection);
                     return connection;
                 }
-                named.push(connection.status.leaderAddress);
+                answers.push(connection.status);
                 troubles.set(node, new Error('is not the leader'));
             } catch (error) {
-                hasTimedOut ||= connection.hasTimedOut;
+                if (connection.hasTimedOut) {
+                    this.#handshakeTimes.onTimeout(node, grantedMs);
+                }
                 troubles.set(node, error);
             }
             connection.close();
         }
         throw clientClosed();
-    }
-
-    /** If no node has answered in time, the link may only be slow. A search must still fit into a call's timeout. */
-    #slowGreetingMs() {
-        return Math.max(GREETING_MS, Math.min(USUAL_MS, this.#settings.timeout / 10));
     }
 
     /**

@@ -9,11 +9,12 @@ from redis import exceptions
 from .._values.errors import JobsError, is_retriable
 from .cluster import Cluster
 from .connection import BROKEN, Connection
-from .patience import USUAL
+from .handshake_times import HandshakeTimes
 from .settings import Address, Settings
+from .status import Status
 
-_GREETING = 1.0  # A greeting has less time than a request, because other nodes may answer.
-_SHORTEST_GREETING = 0.25
+_SHORTEST_HANDSHAKE = 0.25
+_TIMEOUTS = (TimeoutError, exceptions.TimeoutError)
 
 
 def _search_error(troubles: dict[Address, Exception], advertised: Address | None, is_served: bool) -> JobsError:
@@ -35,7 +36,7 @@ class LeaderFinder:
         self.failure: JobsError | None = None  # That of the last search.
         self._settings = settings
         self._cluster = cluster
-        self._greeting = _GREETING
+        self._handshake_times = HandshakeTimes()
         self._lock = threading.RLock()
 
     def connect(self, node: Address, patience: float) -> Connection:
@@ -55,7 +56,7 @@ class LeaderFinder:
 
     def _explain(self, node: Address, error: Exception) -> Exception:
         """A refusal ends a worker, so it must come from the right cluster, and not from half-written files."""
-        if not self._cluster.is_verified(node):
+        if not self._cluster.is_verified(node) and not isinstance(error, _TIMEOUTS):
             return ConnectionError(str(error))
         tls = self._settings.tls
         # redis-py wraps the alert with which a node rejects this client's certificate.
@@ -86,34 +87,40 @@ class LeaderFinder:
     def _search(self, deadline: float) -> Connection:
         """Tries each address once."""
         troubles: dict[Address, Exception] = {}
-        advertised = None
-        is_served = False
+        answers: list[Status] = []
         while True:
             untried = [node for node in self._cluster.candidates() if node not in troubles]
             left = deadline - time.monotonic()
-            if not untried or (troubles and left < -_SHORTEST_GREETING):
+            if not untried or (troubles and left < -_SHORTEST_HANDSHAKE):
                 break
             node = untried[0]
+            granted = max(_SHORTEST_HANDSHAKE, min(self._handshake_times.of(node, answers), left))
             try:
-                connection = self.connect(node, max(_SHORTEST_GREETING, min(self._greeting, left)))
+                connection = self._try(node, granted)
             except (JobsError, *BROKEN) as error:
                 troubles[node] = error
                 continue
             if connection.status.is_leader:
                 self.failure = None
-                self._greeting = _GREETING
                 return connection
             connection.close()
-            is_served = True
-            advertised = connection.status.leader_address or advertised
+            answers.append(connection.status)
             troubles[node] = ConnectionError("is not the leader")
-        if not is_served and any(
-            isinstance(each, TimeoutError | exceptions.TimeoutError) for each in troubles.values()
-        ):
-            self._greeting = USUAL  # The link may only be slow.
         earlier = self.failure
         if left <= 0 and is_retriable(earlier):
             raise JobsError(str(earlier))  # That search had enough time, and so explains more.
-        failure = _search_error(troubles, advertised, is_served or bool(untried))
+        advertised = next((answer.leader_address for answer in reversed(answers) if answer.leader_address), None)
+        failure = _search_error(troubles, advertised, bool(answers or untried))
         self.failure = JobsError(str(failure), kind=failure.kind)  # This copy holds no traceback.
         raise failure
+
+    def _try(self, node: Address, granted: float) -> Connection:
+        """Connects, and notes how much time the address needs."""
+        started = time.monotonic()
+        try:
+            connection = self.connect(node, granted)
+        except _TIMEOUTS:
+            self._handshake_times.on_timeout(node, granted)
+            raise
+        self._handshake_times.on_answer(node, time.monotonic() - started)
+        return connection
