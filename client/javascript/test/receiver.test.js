@@ -69,7 +69,7 @@ test('after a lost read, only unknown jobs are released', async t => {
     link.deliver('1-0');
     await newWorker({concurrency: 2}).start(wait);
     const read = await link.waitFor('XREADGROUP GROUP workers c2 MAXCOUNT');
-    assert.equal(read, 'XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >');
+    assert.equal(read, 'XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 200 SKIPISOLATED STREAMS mail >');
     assert.deepEqual(link.requests(REPORTS), ['XNACK mail workers SILENT IFOWNER c1 IDS 1 2-0']);
     assert.deepEqual(link.requests('XGROUP'), []);
 });
@@ -107,7 +107,7 @@ test('a process runs one isolated job at a time', async t => {
     const first = await newWorker({concurrency: 2}).start(wait);
     await link.waitFor('XREADGROUP .* MAXCOUNT 1 BLOCK 100 ');
     await newWorker().start(wait);
-    await link.waitFor('XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >');
+    await link.waitFor('XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 200 SKIPISOLATED STREAMS mail >');
     assert.deepEqual(link.requests('.* ISOLATED'), ['XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >']);
     await first.close();
     await link.waitFor('XREADGROUP GROUP workers c2 ISOLATED');

@@ -10,6 +10,7 @@ import redis
 from quorumlog import JobsError
 from quorumlog._connection.cluster import Cluster
 from quorumlog._connection.connection import Connection, pack
+from quorumlog._connection.leader_watch import LeaderWatch
 from quorumlog._connection.pool import Pool
 from quorumlog._connection.settings import Address, Settings
 from quorumlog._values.fields import Command
@@ -73,6 +74,23 @@ class ForkTest(unittest.TestCase):
         patch("os.getpid", return_value=os.getpid() + 1).start()
         self.assertRaisesRegex(JobsError, "forked", pool.send, [["XADD"]], math.inf, math.inf)
         connection.exchange.assert_not_called()
+
+
+class LeaderWatchTest(unittest.TestCase):
+    def leaves(self, block: float, waited: float) -> bool:
+        watch = LeaderWatch(Mock(is_deposed=lambda status: True), Mock())
+        with patch("quorumlog._connection.leader_watch.time", Mock(monotonic=lambda: waited)):
+            try:
+                watch.check(Mock(used_at=0), block)
+            except redis.ConnectionError:
+                return True
+        return False
+
+    def test_a_deposed_leader_is_left_soon_after_the_block_time_but_never_at_once(self) -> None:
+        for block, overdue in [(0, 0.25), (0.1, 0.25), (0.2, 0.3), (1, 1.1)]:
+            with self.subTest(block):
+                self.assertFalse(self.leaves(block, overdue - 0.01))
+                self.assertTrue(self.leaves(block, overdue + 0.01))
 
 
 class PackTest(unittest.TestCase):

@@ -177,7 +177,7 @@ class PresenceTest(HistoryTest):
         self.link.deliver("1-0")
         self.link.always(PRESENCE, LOST_REPLY)
         worker = self.jobs.worker(self.mail, self.jobs.queue("other"), grace_period=0)
-        with patch("quorumlog._worker.presence._INTERVAL", 0), patch("quorumlog._worker.fetcher._BLOCK", 0.01):
+        with patch("quorumlog._worker.presence._INTERVAL", 0), patch("quorumlog._worker.fetcher._ROUND", 0.01):
             with worker.start(wait):
                 until(lambda: worker._ledger.in_state("running"))
                 self.link.wait_for_more(PRESENCE, 2)

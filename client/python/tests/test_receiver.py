@@ -56,7 +56,7 @@ class ReceiverTest(ScriptedTest):
         self.link.deliver("1-0")
         self.worker(concurrency=2).start(wait)
         read = self.link.wait_for("XREADGROUP GROUP workers c2 MAXCOUNT")
-        self.assertEqual("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >", read)
+        self.assertEqual("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 200 SKIPISOLATED STREAMS mail >", read)
         self.assertEqual(["XNACK mail workers SILENT IFOWNER c1 IDS 1 2-0"], self.link.requests(REPORTS))
         self.assertEqual([], self.link.requests("XGROUP"))
 
@@ -86,7 +86,7 @@ class ReceiverTest(ScriptedTest):
         with self.worker(concurrency=2).start(wait):
             self.link.wait_for("XREADGROUP .* MAXCOUNT 1 BLOCK 100 ")
             self.worker().start(wait)
-            self.link.wait_for("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >")
+            self.link.wait_for("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 200 SKIPISOLATED STREAMS mail >")
             self.assertEqual(["XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >"], self.link.requests(".* ISOLATED"))
         self.link.wait_for("XREADGROUP GROUP workers c2 ISOLATED")
 

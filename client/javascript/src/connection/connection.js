@@ -14,6 +14,7 @@ const TICK_MS = 25;
 /** A longer tick counts only this much, so that a blocked event loop is not taken for a silent node. */
 const LONGEST_TICK_MS = 100;
 const OVERDUE_MS = 250;
+const AFTER_BLOCK_MS = 100;
 const SILENT = 'does not answer';
 
 /** @param {any} reply */
@@ -173,7 +174,7 @@ class Connection {
         this.#tickedAt = now;
         if (this.#silentMs > this.blockMs + this.patienceMs) {
             this.close(SILENT);
-        } else if (this.#silentMs > this.blockMs + OVERDUE_MS) {
+        } else if (this.#silentMs > Math.max(OVERDUE_MS, this.blockMs + AFTER_BLOCK_MS)) {
             this.onOverdue();
         }
     }

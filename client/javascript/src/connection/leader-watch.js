@@ -6,7 +6,7 @@ const {setTimeout: sleep} = require('node:timers/promises');
 const {Connection} = require('./connection.js');
 const {USUAL_MS} = require('./patience.js');
 
-const INTERVAL_MS = 50;
+const INTERVAL_MS = 25;
 const PAUSE_AFTER_FAILURE_MS = 500;
 /** A connection stays open, so that a leader that is often slow does not cause a handshake each time. */
 const LINGER_MS = 10_000;
@@ -60,9 +60,8 @@ class LeaderWatch {
         try {
             await this.#open(connection);
             while (connection.isOpen && performance.now() - probe.neededAt < LINGER_MS) {
-                const answeredAt = performance.now();
                 await sleep(INTERVAL_MS, undefined, {ref: false});
-                if (probe.neededAt > answeredAt) {
+                if (performance.now() - probe.neededAt <= 2 * INTERVAL_MS) {
                     await connection.refreshStatus();
                     this.#cluster.learn(connection.address, connection.status);
                 }

@@ -14,8 +14,11 @@ const {HeldJob} = require('./held-job.js');
 const {Presence} = require('./presence.js');
 const {RELEASE, reportCommand} = require('./report.js');
 
-const BLOCK_MS = 1000;
-/** A little less than that, so that an idle worker asks for an isolated job after each read. */
+/** A silent leader is noticed only after this time, so it is shorter than an election timeout. */
+const BLOCK_MS = 200;
+/** A worker that cannot read still does its other tasks this often. */
+const ROUND_MS = 1000;
+/** With the read that is then in flight, an idle worker asks for an isolated job once per second. */
 const ISOLATED_PAUSE_MS = 950;
 /** While an isolated job runs, reads block only this long, so that the next one can follow soon. */
 const SHORT_BLOCK_MS = 100;
@@ -45,13 +48,13 @@ class Fetcher {
         const ledger = this.#ledger;
         await this.#policies.refresh();
         if (this.#policies.areOfDeadLetters) {
-            await ledger.changed.wait(() => !ledger.hasIsolatedJob || ledger.isClosing, BLOCK_MS);
+            await ledger.changed.wait(() => !ledger.hasIsolatedJob || ledger.isClosing, ROUND_MS);
             await ledger.changed.wait(() => ledger.isClosing, this.#nextIsolated - performance.now());
         }
-        await ledger.changed.wait(() => this.#canRead() || ledger.isClosing, BLOCK_MS);
+        await ledger.changed.wait(() => this.#canRead() || ledger.isClosing, ROUND_MS);
         if (performance.now() >= this.#nextRecovery && !ledger.isClosing) {
             await this.recover(this.#link);
-            this.#nextRecovery = performance.now() + BLOCK_MS;
+            this.#nextRecovery = performance.now() + ROUND_MS;
         }
         if (this.#presence.isDue && !ledger.isClosing) {
             await this.#presence.show(ledger.consumer);

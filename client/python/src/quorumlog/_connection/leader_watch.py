@@ -14,7 +14,8 @@ from .patience import USUAL
 from .settings import Address
 
 _OVERDUE = 0.25
-_INTERVAL = 0.05
+_AFTER_BLOCK = 0.1
+_INTERVAL = 0.025
 _PAUSE_AFTER_FAILURE = 0.5
 _LINGER = 10  # A connection stays open, so that a leader that is often slow does not cause a handshake each time.
 
@@ -31,7 +32,7 @@ class LeaderWatch:
 
     def check(self, connection: Connection, block: float) -> None:
         """Raises if the connection's request is overdue, and another node leads in a higher term."""
-        if time.monotonic() - connection.used_at < block + _OVERDUE:
+        if time.monotonic() - connection.used_at < max(_OVERDUE, block + _AFTER_BLOCK):
             return
         if self._cluster.is_deposed(connection.status):
             raise exceptions.ConnectionError("is no longer the leader")
@@ -51,7 +52,7 @@ class LeaderWatch:
             with contextlib.closing(self._finder.connect(node, USUAL)) as connection:
                 while not self.is_closed and self._was_needed_within(node, _LINGER):
                     time.sleep(_INTERVAL)
-                    if self._was_needed_within(node, _INTERVAL):
+                    if self._was_needed_within(node, 2 * _INTERVAL):
                         [reply] = connection.exchange([["STATUS"]], USUAL)
                         connection.on_status(reply)
                         self._cluster.learn(node, connection.status)

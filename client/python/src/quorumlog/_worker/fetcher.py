@@ -15,8 +15,9 @@ from .presence import Presence
 from .queue_order import QueueOrder
 from .report import RELEASE
 
-_BLOCK = 1
-_ISOLATED_PAUSE = 0.95  # A little less than that, so that an idle worker asks for an isolated job after each read.
+_BLOCK_MS = 200  # A silent leader is noticed only after this time, so it is shorter than an election timeout.
+_ROUND = 1  # A worker that cannot read still does its other tasks this often.
+_ISOLATED_PAUSE = 0.95  # With the read that is then in flight, an idle worker asks for an isolated job once per second.
 _SHORT_BLOCK_MS = 100  # While an isolated job runs, reads block only this long, so that the next one can follow soon.
 _GATHER = 0.001  # Jobs that came together often end together, and one read should replace them all.
 _LATE_READ = 3  # After so many seconds, no read under a retired name is still waiting on a node.
@@ -37,14 +38,14 @@ class Fetcher:
         ledger = self._ledger
         self._policies.refresh()
         if self._policies.are_of_dead_letters:
-            ledger.wait(lambda: not ledger.has_isolated_job() or ledger.is_closing, _BLOCK)
+            ledger.wait(lambda: not ledger.has_isolated_job() or ledger.is_closing, _ROUND)
             ledger.wait(lambda: ledger.is_closing, self._next_isolated - time.monotonic())
         else:
             self.presence.show_if_due()
-        ledger.wait(lambda: (ledger.free_slots() and self._readable_queues()) or ledger.is_closing, _BLOCK)
+        ledger.wait(lambda: (ledger.free_slots() and self._readable_queues()) or ledger.is_closing, _ROUND)
         if time.monotonic() >= self._next_recovery and not ledger.is_closing:
             self.recover()
-            self._next_recovery = time.monotonic() + _BLOCK
+            self._next_recovery = time.monotonic() + _ROUND
         ledger.wait(lambda: ledger.free_slots() == ledger.slots, _GATHER)
         consumer = ledger.begin_read()
         try:
@@ -91,7 +92,7 @@ class Fetcher:
                 self._next_isolated = time.monotonic() + _ISOLATED_PAUSE
 
     def _read_batch(self, consumer: str, queues: list[str], most: int) -> None:
-        block_ms = _SHORT_BLOCK_MS if self._ledger.has_isolated_job() else _BLOCK * 1000
+        block_ms = _SHORT_BLOCK_MS if self._ledger.has_isolated_job() else _BLOCK_MS
         options: list[Word] = ["MAXCOUNT", most, "BLOCK", block_ms, "SKIPISOLATED"]
         self._ledger.on_delivered(self._read(consumer, options, queues))
 

@@ -12,7 +12,11 @@ import java.util.function.Supplier;
 
 /** Fills a worker's free slots, and recovers the deliveries that were lost with a connection. One thread uses it at a time. */
 final class Fetcher {
-    private static final Duration BLOCK = Duration.ofSeconds(1);
+    /** A silent leader is noticed only after this time, so it is shorter than an election timeout. */
+    private static final Duration BLOCK = Duration.ofMillis(200);
+
+    /** A worker that cannot read still does its other tasks this often. */
+    private static final Duration ROUND = Duration.ofSeconds(1);
 
     /** Jobs that came together often end together, and one read should replace them all. */
     private static final Duration GATHER = Duration.ofMillis(1);
@@ -20,7 +24,7 @@ final class Fetcher {
     /** After this, no read under a retired name is still waiting on a node. */
     private static final Duration LATE_READ = Duration.ofSeconds(3);
 
-    /** A little less than {@link #BLOCK}, so that an idle worker asks for an isolated job after each read. */
+    /** With the read that is then in flight, an idle worker asks for an isolated job once per second. */
     private static final Duration ISOLATED_PAUSE = Duration.ofMillis(950);
 
     /** While an isolated job runs, reads block only this long, so that the next one can follow soon. */
@@ -53,15 +57,15 @@ final class Fetcher {
     void step() {
         policies.refresh();
         if (policies.areOfDeadLetters()) {
-            ledger.await(() -> !ledger.hasIsolatedJob() || ledger.isClosing(), BLOCK);
+            ledger.await(() -> !ledger.hasIsolatedJob() || ledger.isClosing(), ROUND);
             ledger.await(ledger::isClosing, Duration.ofNanos(nextIsolatedNs - System.nanoTime()));
         } else {
             presence.showIfDue();
         }
-        ledger.await(() -> canRead() || ledger.isClosing(), BLOCK);
+        ledger.await(() -> canRead() || ledger.isClosing(), ROUND);
         if (System.nanoTime() - nextRecoveryNs >= 0 && !ledger.isClosing()) {
             recover();
-            nextRecoveryNs = System.nanoTime() + BLOCK.toNanos();
+            nextRecoveryNs = System.nanoTime() + ROUND.toNanos();
         }
         ledger.await(() -> ledger.freeSlots() == slots, GATHER);
         final String consumer = ledger.beginRead();

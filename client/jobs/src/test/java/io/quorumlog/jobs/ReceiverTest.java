@@ -81,7 +81,7 @@ class ReceiverTest extends ScriptedTest {
         link.deliver("1-0");
         worker().concurrency(2).start(WAIT);
         assertEquals(
-                "XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >",
+                "XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 200 SKIPISOLATED STREAMS mail >",
                 link.await("XREADGROUP GROUP workers c2 MAXCOUNT"));
         assertEquals(List.of("XNACK mail workers SILENT IFOWNER c1 IDS 1 2-0"), link.requests(REPORTS));
         assertEquals(List.of(), link.requests("XGROUP"));
@@ -123,7 +123,7 @@ class ReceiverTest extends ScriptedTest {
         final Worker first = worker().concurrency(2).start(WAIT);
         link.await("XREADGROUP .* MAXCOUNT 1 BLOCK 100 ");
         worker().start(WAIT);
-        link.await("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 1000 SKIPISOLATED STREAMS mail >");
+        link.await("XREADGROUP GROUP workers c2 MAXCOUNT 1 BLOCK 200 SKIPISOLATED STREAMS mail >");
         assertEquals(List.of("XREADGROUP GROUP workers c1 ISOLATED STREAMS mail >"), link.requests(".* ISOLATED"));
         first.close();
         link.await("XREADGROUP GROUP workers c2 ISOLATED");

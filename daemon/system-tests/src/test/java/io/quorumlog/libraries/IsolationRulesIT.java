@@ -88,7 +88,7 @@ final class IsolationRulesIT extends WiredScenarios {
         app.begin("run", queue, "concurrency=2 limit=100 grace=100 failWhenHung=yes");
         running("a", "deaf");
         awaitEquals(1L, () -> app.logged("ignores its time limit"));
-        wire.awaitMore("XREADGROUP", 3);
+        wire.awaitMore("XREADGROUP", 10);
         running("b", "deaf");
         assertFinds("hold every slot", app.reply("error"));
         assertEquals(0, app.exit());

@@ -53,7 +53,7 @@ final class WorkerRulesIT extends WiredScenarios {
         wire.awaitMore("XREADGROUP", 2);
         wire.requests("X").stream()
                 .skip(before)
-                .forEach(request -> assertFinds("MAXCOUNT 16 BLOCK 1000| ISOLATED ", request));
+                .forEach(request -> assertFinds("MAXCOUNT 16 BLOCK 200| ISOLATED ", request));
     }
 
     @ParameterizedTest
