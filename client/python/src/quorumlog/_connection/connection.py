@@ -3,7 +3,6 @@
 import contextlib
 import os
 import socket
-import ssl
 import time
 import weakref
 from collections.abc import Callable, Iterator, Sequence
@@ -16,11 +15,10 @@ from .._values.errors import JobsError, checked
 from .._values.fields import Command
 from .settings import Address, Settings
 from .status import Status
+from .watched_socket import WatchedSocket
 
 # What a broken connection raises.
 BROKEN = (exceptions.RedisError, OSError)
-
-_TICK = 0.025
 
 # redis-py 4 has only RESP2, and no argument for it.
 _RESP2: dict[str, Any] = {} if redis.__version__.startswith("4.") else {"protocol": 2}
@@ -72,62 +70,17 @@ def _as_bytes(word: object) -> bytes:
     raise TypeError(f"a name or an option must be text or a number, not {word!r}")
 
 
-class _WatchedSocket:
-    """Waits in short ticks, so that a wait can end early. It counts them, so a held GIL is not taken for silence."""
-
-    def __init__(self, raw: socket.socket, patience: float) -> None:
-        self.patience = patience
-        self.on_tick: Callable[[], None] | None = None
-        self._raw = raw
-        raw.settimeout(_TICK)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._raw, name)
-
-    def recv(self, size: int) -> Any:
-        return self._wait(self._raw.recv, size)
-
-    def recv_into(self, buffer: bytearray) -> Any:
-        return self._wait(self._raw.recv_into, buffer)
-
-    def sendall(self, data: bytes) -> None:
-        unsent = memoryview(data)
-        while unsent:
-            unsent = unsent[self._wait(self._raw.send, unsent) :]
-
-    def _wait(self, operation: Callable[[Any], Any], argument: object) -> Any:
-        for _ in range(int(self.patience / _TICK) + 1):
-            try:
-                return operation(argument)
-            except TimeoutError:
-                if self.on_tick:
-                    self.on_tick()
-        raise exceptions.TimeoutError("does not answer")
-
-    def is_quiet(self) -> bool:
-        if self._raw.fileno() < 0:
-            return False
-        self._raw.settimeout(0)
-        try:
-            self._raw.recv(1)
-        except OSError as error:
-            return isinstance(error, BlockingIOError | ssl.SSLWantReadError)
-        finally:
-            self._raw.settimeout(_TICK)
-        return False
-
-
 class _Protocol(redis.Connection):
     """Uses redis-py's parser on a socket that is open already."""
 
-    def __init__(self, node: Address, opened: _WatchedSocket) -> None:
+    def __init__(self, node: Address, opened: WatchedSocket) -> None:
         self._opened = opened
         # After redis-py's own greeting, a node that wakes up from a stall would forward our old requests.
         redis.Connection.__init__(
             self, node.host, node.port, redis_connect_func=lambda own: own._parser.on_connect(own), **_RESP2
         )
 
-    def _connect(self) -> _WatchedSocket:
+    def _connect(self) -> WatchedSocket:
         return self._opened
 
 
@@ -145,7 +98,7 @@ class Connection:
             if pid != os.getpid():
                 raise ConnectionError("was being opened when the process forked")
             _sockets.add(raw)
-            self._socket = _WatchedSocket(raw, patience)
+            self._socket = WatchedSocket(raw, patience)
             self._protocol: redis.Connection = _Protocol(node, self._socket)
             redis.Connection.connect(self._protocol)
             self._greet(settings, patience)
