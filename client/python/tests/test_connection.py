@@ -1,6 +1,10 @@
+import functools
 import math
 import os
+import select
 import socket
+import ssl
+import sys
 import unittest
 from typing import Any
 from unittest.mock import Mock, patch
@@ -10,9 +14,11 @@ import redis
 from quorumlog import JobsError
 from quorumlog._connection.cluster import Cluster
 from quorumlog._connection.connection import Connection, pack
+from quorumlog._connection.leader_finder import LeaderFinder
 from quorumlog._connection.leader_watch import LeaderWatch
 from quorumlog._connection.pool import Pool
 from quorumlog._connection.settings import Address, Settings
+from quorumlog._connection.watched_socket import open_socket
 from quorumlog._values.fields import Command
 
 
@@ -28,6 +34,52 @@ class ConnectionTest(unittest.TestCase):
                 reply, *errors = connection.exchange([["PING"]] * (1 + len(kinds)), 20)
         self.assertEqual([1, None], reply)
         self.assertEqual(list(kinds.values()), [error.kind for error in errors])
+
+
+class OpeningTest(unittest.TestCase):
+    """The server accepts no connection, so only its kernel answers, until the backlog is full."""
+
+    def setUp(self) -> None:
+        self.server = socket.create_server(("127.0.0.1", 0), backlog=0)
+        self.addCleanup(self.server.close)
+        self.address = Address(*self.server.getsockname())
+        self.settings = Settings(str(self.address))
+
+    def fill_backlog(self) -> None:
+        if sys.platform != "linux":
+            self.skipTest("only Linux ignores a connection after the first one")
+        self.addCleanup(socket.create_connection(self.address).close)
+        select.select([self.server], [], [])
+
+    def assert_ends_with_the_leadership(self) -> None:
+        cluster = Mock()
+        cluster.is_leader_at.side_effect = [True, True, True, False]
+        with self.assertRaisesRegex(redis.ConnectionError, "is no longer the leader"):
+            LeaderFinder(self.settings, cluster).connect(self.address, 20)
+
+    def test_the_wait_for_a_connection_ends_when_another_node_leads(self) -> None:
+        self.fill_backlog()
+        self.assert_ends_with_the_leadership()
+
+    def test_the_wait_for_a_tls_handshake_ends_when_another_node_leads(self) -> None:
+        self.settings.tls = Mock(context=lambda: ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+        self.assert_ends_with_the_leadership()
+
+    def test_the_wait_for_the_status_ends_when_another_node_leads(self) -> None:
+        self.assert_ends_with_the_leadership()
+
+    def test_a_connection_may_take_many_ticks(self) -> None:
+        self.fill_backlog()
+        make_room = functools.cache(lambda: self.server.accept()[0].close())
+        with open_socket(self.address, 60, make_room) as opened:
+            self.assertEqual(self.address, opened.getpeername())
+
+    def test_the_next_ip_address_of_a_name_is_tried_after_a_timeout(self) -> None:
+        self.fill_backlog()
+        with socket.create_server(("127.0.0.1", 0)) as other:
+            targets = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", each.getsockname()) for each in (self.server, other)]
+            with patch("socket.getaddrinfo", return_value=targets), open_socket(self.address, 0.2, None) as opened:
+                self.assertEqual(other.getsockname(), opened.getpeername())
 
 
 class ForkTest(unittest.TestCase):
@@ -64,7 +116,7 @@ class ForkTest(unittest.TestCase):
             patch("os.getpid", return_value=os.getpid() + 1).start()
             return opened
 
-        patch("socket.create_connection", connect).start()
+        patch("quorumlog._connection.connection.open_socket", connect).start()
         self.assertRaisesRegex(OSError, "forked", Connection, self.address, self.settings, 20)
 
     def test_child_sends_no_request_that_was_waiting_for_a_connection(self) -> None:

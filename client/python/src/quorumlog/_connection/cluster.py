@@ -116,6 +116,10 @@ class Cluster:
         with self._lock:
             return [node for node in self._addresses() if not self._is_of(node, node_id)]
 
+    def is_leader_at(self, node: Address) -> bool:
+        with self._lock:
+            return self._is_of(node, self._leader_id)
+
     def is_deposed(self, leader: Status) -> bool:
         """Returns whether another node leads in a higher term, or the client follows another cluster by now."""
         with self._lock:

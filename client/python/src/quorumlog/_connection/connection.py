@@ -5,7 +5,7 @@ import os
 import socket
 import time
 import weakref
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import redis
@@ -15,7 +15,7 @@ from .._values.errors import JobsError, checked
 from .._values.fields import Command
 from .settings import Address, Settings
 from .status import Status
-from .watched_socket import WatchedSocket
+from .watched_socket import OnTick, WatchedSocket, open_socket
 
 # What a broken connection raises.
 BROKEN = (exceptions.RedisError, OSError)
@@ -87,28 +87,30 @@ class _Protocol(redis.Connection):
 class Connection:
     """It connects, logs in and asks for the node's status. One thread uses it at a time."""
 
-    def __init__(self, node: Address, settings: Settings, patience: float) -> None:
+    def __init__(self, node: Address, settings: Settings, patience: float, on_tick: OnTick = None) -> None:
         self.address = node
         pid = os.getpid()
         with contextlib.ExitStack() as cleanup:
-            raw = cleanup.enter_context(socket.create_connection(node, patience))
+            raw = cleanup.enter_context(open_socket(node, patience, on_tick))
             raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if settings.tls:
-                raw = cleanup.enter_context(settings.tls.context().wrap_socket(raw, server_hostname=node.host))
+                raw = settings.tls.context().wrap_socket(raw, server_hostname=node.host, do_handshake_on_connect=False)
+                cleanup.enter_context(raw)
+                WatchedSocket(raw, patience, on_tick).do_handshake()
             if pid != os.getpid():
                 raise ConnectionError("was being opened when the process forked")
             _sockets.add(raw)
-            self._socket = WatchedSocket(raw, patience)
+            self._socket = WatchedSocket(raw, patience, on_tick)
             self._protocol: redis.Connection = _Protocol(node, self._socket)
             redis.Connection.connect(self._protocol)
-            self._greet(settings, patience)
+            self._greet(settings, patience, on_tick)
             cleanup.pop_all()
 
-    def _greet(self, settings: Settings, patience: float) -> None:
+    def _greet(self, settings: Settings, patience: float, on_tick: OnTick) -> None:
         commands = [["STATUS"]]
         if settings.password:
             commands.insert(0, ["AUTH", settings.user or "default", settings.password])
-        *login, status = self.exchange(commands, patience)
+        *login, status = self.exchange(commands, patience, on_tick)
         # As in the CLI, a password without a user may be meant for another program.
         if login and (settings.user or isinstance(status, JobsError)):
             checked(login[0])
@@ -119,9 +121,7 @@ class Connection:
             raise exceptions.InvalidResponse("is not a quorumlog node")
         self.status = Status(reply.decode(errors="replace"))
 
-    def exchange(
-        self, commands: Sequence[Command], patience: float, on_tick: Callable[[], None] | None = None
-    ) -> Iterator[Any]:
+    def exchange(self, commands: Sequence[Command], patience: float, on_tick: OnTick = None) -> Iterator[Any]:
         """Yields a reply for each command, which may be a JobsError. `on_tick` can end a wait by raising."""
         self.used_at = time.monotonic()
         self._socket.patience = patience

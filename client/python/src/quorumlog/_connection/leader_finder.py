@@ -3,6 +3,7 @@
 import ssl
 import threading
 import time
+from functools import partial
 
 from redis import exceptions
 
@@ -41,8 +42,9 @@ class LeaderFinder:
 
     def connect(self, node: Address, patience: float) -> Connection:
         """Connects to a node of the cluster. It raises a JobsError if the node refuses this client."""
+        on_tick = partial(self._require_leader_at, node) if self._cluster.is_leader_at(node) else None
         try:
-            connection = Connection(node, self._settings, patience)
+            connection = Connection(node, self._settings, patience, on_tick)
         except (JobsError, *BROKEN) as error:
             self._cluster.on_no_answer(node)
             self._cluster.on_failure(node)
@@ -53,6 +55,11 @@ class LeaderFinder:
             self._cluster.on_failure(node)
             raise ConnectionError(objection)
         return connection
+
+    def _require_leader_at(self, node: Address) -> None:
+        """Only a few connections may be opening at once, so those to a silent leader would hold up every call."""
+        if not self._cluster.is_leader_at(node):
+            raise exceptions.ConnectionError("is no longer the leader")
 
     def _explain(self, node: Address, error: Exception) -> Exception:
         """A refusal ends a worker, so it must come from the right cluster, and not from half-written files."""
