@@ -98,7 +98,7 @@ final class MachineLog {
         final List<Object> read = waitMs == 0
                 ? List.of("XREAD", "COUNT", READ_COUNT, "STREAMS", stream, id)
                 : List.of("XREAD", "COUNT", READ_COUNT, "BLOCK", waitMs, "STREAMS", stream, id);
-        final List<Reply> replies = link.pipeline(List.of(read, require(id), info()));
+        final List<Reply> replies = link.readAll(List.of(read, require(id), info()));
         final List<Reply> streams = StreamReplies.list(replies.get(0));
         final boolean hasPosition = exists(id, replies.get(1));
         final Bounds bounds = parseBounds(replies.get(2));

@@ -34,6 +34,15 @@ record ReplyError(String text) {
         return NONE;
     }
 
+    /** Returns the first error that a repeat can fix, even if it follows another one. */
+    static ReplyError firstTransientOf(final List<Reply> replies) {
+        return replies.stream()
+                .map(ReplyError::of)
+                .filter(ReplyError::isTransient)
+                .findFirst()
+                .orElse(NONE);
+    }
+
     boolean exists() {
         return !text.isEmpty();
     }

@@ -120,7 +120,12 @@ final class StreamLink implements AutoCloseable {
         return repeat(() -> pipeline(List.of(List.of(command)), endNs).get(0), ReplyError::of, endNs);
     }
 
-    /** Does the same for background work, which may take longer than the timeout. */
+    /** Does the same for several reads. Each attempt lasts as long as bytes move, because their replies may be large. */
+    List<Reply> readAll(final List<List<Object>> commands) {
+        return repeat(() -> pipeline(commands), ReplyError::firstTransientOf, deadlineNs());
+    }
+
+    /** Repeats a command for background work, which may take longer than the timeout. */
     Reply callInBackground(final Object... command) {
         final long endNs = System.nanoTime() + BACKGROUND_TIMEOUT_NS;
         return repeat(() -> pipeline(List.of(List.of(command))).get(0), ReplyError::of, endNs);
