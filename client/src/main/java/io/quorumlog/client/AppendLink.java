@@ -33,6 +33,7 @@ final class AppendLink {
 
     private final NodeConnection connection;
     private final long silenceNs;
+    private final long patienceNs;
     private final CallTime time; // of the appends on this link
     private final CallTime line; // of all appends, on whichever link
     private final SendWindow window;
@@ -49,14 +50,17 @@ final class AppendLink {
     private long waitingSinceNs; // last sign of life, or when the oldest unanswered was given to an idle link
     private boolean probing; // a PING is on its way, and nothing else
     private boolean retired;
+    private boolean isDeposed;
 
     /**
      * @param line the time of all appends, which moves on with this link
      * @param silenceNs at least {@link #SILENCE_NS}
+     * @param patienceNs how long this node may take for any answer
      */
-    AppendLink(NodeConnection connection, CallTime line, long silenceNs) {
+    AppendLink(NodeConnection connection, CallTime line, long silenceNs, long patienceNs) {
         this.connection = connection;
-        this.silenceNs = silenceNs;
+        this.silenceNs = Math.max(silenceNs, patienceNs);
+        this.patienceNs = patienceNs;
         this.time = line.begin(0);
         this.line = line;
         this.window = new SendWindow(line.timeoutNs());
@@ -83,10 +87,7 @@ final class AppendLink {
 
     /** When {@link #isSilent} becomes true if nothing comes; only if not idle. */
     long silentAtNs() {
-        return waitingSinceNs
-                + (probing
-                        ? LeaderFinder.FIRST_ATTEMPT_NS
-                        : silenceNs + window.allowanceNs(unanswered.peek().frame.length));
+        return waitingSinceNs + (probing ? patienceNs : silenceNs + window.allowanceNs(unanswered.peek().frame.length));
     }
 
     boolean isProbing() {
@@ -101,17 +102,23 @@ final class AppendLink {
     }
 
     /** Whether it waits for replies that can be given up at once if another node leads. */
-    boolean isWatched() {
+    boolean canBeGivenUp() {
         return probing || isRepeatable();
     }
 
-    /** When the other members are asked for the leader if nothing comes; only if {@link #isWatched}. */
+    /** When the other members are asked for the leader if nothing comes; only if not idle. */
     long overdueAtNs() {
         return waitingSinceNs + LeaderWatch.OVERDUE_NS;
     }
 
-    boolean isDeposed(LeaderWatch watch, long nowNs) {
-        return isWatched() && nowNs - overdueAtNs() >= 0 && watch.isDeposed(connection);
+    /** Asks the watch for another leader if a reply is overdue. */
+    void checkLeader(LeaderWatch watch, long nowNs) {
+        isDeposed = !isIdle() && nowNs - overdueAtNs() >= 0 && watch.isDeposed(connection);
+    }
+
+    /** Whether the last {@link #checkLeader} has found another leader. */
+    boolean isDeposed() {
+        return isDeposed;
     }
 
     /** Sends a control request on an idle link. */

@@ -31,10 +31,10 @@ import java.util.function.Supplier;
  * It is dropped earlier if the {@link LeaderWatch} finds that another node leads.
  *
  * <p>A plain append is sent again only if it certainly did not happen: it never left this process as a whole, or its
- * node answered NOTLEADER or NOLEADER. Without a reply it is uncertain. So its silent link is only retired, and the
- * appends in flight go on waiting for their replies.
+ * node answered NOTLEADER or NOLEADER. Without a reply it is uncertain. So its silent or deposed link is only retired, and
+ * the appends in flight go on waiting for their replies.
  *
- * <p>Appends go to a new link only when the retired links are done or silent, which keeps their order. The search for a
+ * <p>Appends go to a new link only when the retired links are done, silent or deposed, which keeps their order. The search for a
  * leader blocks, so it has a thread of its own while it lasts.
  */
 final class AppendPipeline implements Runnable {
@@ -49,7 +49,7 @@ final class AppendPipeline implements Runnable {
     private static final Logger LOG = System.getLogger(QuorumLogClient.class.getName());
 
     private final LeaderFinder finder;
-    private final LeaderWatch watch;
+    private final Cluster cluster;
     private final CallTime line; // moves on whenever bytes of any append do
     private final InflightRoom room;
     private final Writer writer; // null: appends are always plain
@@ -78,7 +78,7 @@ final class AppendPipeline implements Runnable {
 
     AppendPipeline(LeaderFinder finder, CallTime callTime, long maxInflightBytes, Writer writer) throws IOException {
         this.finder = finder;
-        this.watch = new LeaderWatch(finder);
+        this.cluster = finder.cluster();
         this.line = callTime.begin(0);
         this.room = new InflightRoom(maxInflightBytes, line);
         this.writer = writer;
@@ -196,7 +196,7 @@ final class AppendPipeline implements Runnable {
         takeFound();
         expire(nowNs);
         tendLinks(nowNs);
-        String stopped = finder.survivor().reason();
+        String stopped = cluster.survivor().reason();
         if (stopped != null) {
             failWaiting(() -> new HistoryChangedException(stopped));
         }
@@ -218,7 +218,7 @@ final class AppendPipeline implements Runnable {
     /** False while an older append may still come back from a link that is alive: newer ones would overtake it. */
     private boolean mayWrite(long nowNs) {
         for (AppendLink old : retired) {
-            if (!old.isSilent(nowNs)) {
+            if (!old.isSilent(nowNs) && !old.isDeposed()) {
                 return false;
             }
         }
@@ -276,7 +276,7 @@ final class AppendPipeline implements Runnable {
         if (reading != link || call.frame != writer.registration()) {
             return;
         }
-        if (Replies.isNotLeader(reply) || Replies.isNoLeader(reply) || Replies.isUncertain(reply)) {
+        if (Replies.needsAnotherLeader(reply) || Replies.isUncertain(reply)) {
             leaveLeader((Reply.Failure) reply);
             return;
         }
@@ -288,7 +288,7 @@ final class AppendPipeline implements Runnable {
 
     private void onFailure(AppendCall call, Reply.Failure failure) {
         boolean hasWriter = call.writerId != 0;
-        if (Replies.isNotLeader(failure) || Replies.isNoLeader(failure) || hasWriter && Replies.isUncertain(failure)) {
+        if (Replies.needsAnotherLeader(failure) || hasWriter && Replies.isUncertain(failure)) {
             call.mayBeStored |= Replies.isUncertain(failure);
             leaveLeader(failure);
             returned.add(call);
@@ -330,7 +330,7 @@ final class AppendPipeline implements Runnable {
 
     private void leaveLeader(Reply.Failure failure) {
         if (reading == link) { // else the link has been replaced, and its answer is old
-            finder.leaderIs(Replies.isNotLeader(failure) ? Replies.leaderAddress(failure) : null);
+            cluster.leaderIs(Replies.isNotLeader(failure) ? Replies.leaderAddress(failure) : null);
             retireLink();
             searchAgainAtNs = System.nanoTime() + PAUSE_NS;
         }
@@ -346,7 +346,7 @@ final class AppendPipeline implements Runnable {
 
     private void onBroken(AppendLink broken, IOException e) {
         if (broken == link || retired.contains(broken)) {
-            finder.suspect(broken.address(), e);
+            cluster.onFailure(broken.address(), LeaderFinder.inWords(e));
             drop(broken);
         }
     }
@@ -388,7 +388,7 @@ final class AppendPipeline implements Runnable {
             String what = call.kind == AppendCall.Kind.LAST_APPENDED
                     ? "answered"
                     : call.mayBeStored ? "confirmed the append" : "accepted the append";
-            fail(call, new UnavailableException("no leader " + what + " in time" + finder.because()));
+            fail(call, new UnavailableException("no leader " + what + " in time" + cluster.because()));
         }
     }
 
@@ -404,18 +404,18 @@ final class AppendPipeline implements Runnable {
     }
 
     private void tendLinks(long nowNs) {
-        if (link != null && link.isDeposed(watch, nowNs)) {
-            drop(link);
+        if (link != null) {
+            leaveIfDeposed(nowNs);
         }
         if (link != null && link.isSilent(nowNs)) {
             if (link.isProbing() || link.isRepeatable()) {
                 if (!link.isProbing()) {
                     silenceNs = Math.min(2 * silenceNs, LONGEST_SILENCE_NS);
                 }
-                finder.suspect(link.address(), "does not answer");
+                cluster.onFailure(link.address(), "does not answer");
                 drop(link);
             } else if (hasWaiting() || !link.isAwaited()) {
-                finder.leaderIs(null);
+                cluster.leaderIs(null);
                 retireLink();
             }
         }
@@ -424,6 +424,15 @@ final class AppendPipeline implements Runnable {
             if (old.isIdle() || !old.isAwaited() || old.isRepeatable() && old.isSilent(nowNs)) {
                 drop(old);
             }
+        }
+    }
+
+    private void leaveIfDeposed(long nowNs) {
+        link.checkLeader(finder.watch(), nowNs);
+        if (link.isDeposed() && link.canBeGivenUp()) {
+            drop(link);
+        } else if (link.isDeposed()) {
+            retireLink(); // Its node may still confirm or refuse the plain appends in flight.
         }
     }
 
@@ -440,7 +449,7 @@ final class AppendPipeline implements Runnable {
         if (link != null) {
             waitNs = Math.min(waitNs, linkWaitNs(link, nowNs));
         }
-        if (link != null && link.isWatched()) {
+        if (link != null && !link.isIdle()) {
             waitNs = Math.min(waitNs, Math.max(WATCH_PAUSE_NS, link.overdueAtNs() - nowNs));
         }
         for (AppendLink old : retired) {
@@ -485,13 +494,13 @@ final class AppendPipeline implements Runnable {
             return;
         }
         NodeConnection connection = done.join();
-        AppendLink found = new AppendLink(connection, line, silenceNs);
+        AppendLink found = new AppendLink(connection, line, silenceNs, cluster.patienceNs(connection.address()));
         try {
             connection.moveTo(selector, found);
             link = found;
             sequencer.onNewLink();
         } catch (IOException e) {
-            finder.suspect(connection.address(), e);
+            cluster.onFailure(connection.address(), LeaderFinder.inWords(e));
             connection.close();
         }
     }
@@ -519,7 +528,6 @@ final class AppendPipeline implements Runnable {
     private void end(String reason) {
         closing = true;
         room.close(reason);
-        watch.close();
         retireLink();
         List<AppendCall> inFlight = new ArrayList<>();
         for (AppendLink old : retired) {

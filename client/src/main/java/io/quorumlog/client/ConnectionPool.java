@@ -8,6 +8,9 @@ import java.util.Deque;
 
 /** Connections that no call uses at the moment. Thread-safe. */
 final class ConnectionPool {
+    /** It closes each connection that it is given. */
+    static final ConnectionPool NONE = new ConnectionPool(0, Duration.ZERO);
+
     private final int most;
     private final long oldestNs;
     private final Deque<NodeConnection> idle = new ArrayDeque<>();

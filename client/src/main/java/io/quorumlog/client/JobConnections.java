@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The connections on which {@code quorumlog-jobs} is built, and so are {@link Replica} and {@link Election}. Applications
  * use those or {@link QuorumLogClient} instead.
  *
- * <p>The job library can repeat any request whose reply is lost. So for every request, this leaves a silent leader as soon as another one
- * is elected. It is thread-safe.
+ * <p>Each call makes one attempt, because only the caller knows whether a repeat is safe. It is thread-safe.
  */
 @NullMarked
 @SuppressWarnings("exports") // Applications need not have the annotations.
@@ -37,19 +36,19 @@ public final class JobConnections implements AutoCloseable {
     /** On a busy machine, many TLS handshakes at once would all miss their deadline. */
     private final Semaphore openings = new Semaphore(4, true);
 
-    private final ReentrantLock search = new ReentrantLock();
+    private final ReentrantLock searching = new ReentrantLock();
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final Cluster cluster;
     private final LeaderFinder finder;
     private final CallTime callTime;
     private final NodeCalls calls;
-    private final LeaderWatch watch;
     private final MemberRefresh refresh;
 
     JobConnections(final List<ServerAddress> servers, final Access access, final Duration idleTimeout) {
-        finder = new LeaderFinder(servers, access, true);
+        cluster = new Cluster(servers, MeantCluster.Switch.WHEN_ALL_THAT_ANSWER_AGREE);
+        finder = new LeaderFinder(cluster, access);
         callTime = CallTime.of(idleTimeout, true);
         calls = new NodeCalls(finder, callTime, pool);
-        watch = new LeaderWatch(finder);
         refresh = new MemberRefresh(finder, MemberRefresh.UNUSED);
         refresh.retain();
     }
@@ -74,75 +73,51 @@ public final class JobConnections implements AutoCloseable {
 
     private List<Reply> send(
             final List<byte[][]> commands, final CallTime searchTime, final Supplier<CallTime> replyTime) {
-        finder.survivor().check();
         final List<byte[]> frames = commands.stream().map(Requests::of).toList();
-        final NodeConnection connection = leader(searchTime);
-        watch.guard(connection, BlockTime.ns(commands.get(0)));
-        final List<Reply> replies = calls.exchangeOnce(connection, frames, replyTime.get());
-        if (replies.stream().anyMatch(reply -> Replies.isNotLeader(reply) || Replies.isNoLeader(reply))) {
-            finder.leaderIs(null);
-            pool.drop(connection.address());
-        }
-        return replies;
+        final NodeSearch search = new NodeSearch(finder, pool, CallKind.CHANGE, searchTime);
+        final NodeConnection connection = leader(search, searchTime);
+        return calls.exchange(search, connection, frames, BlockTime.ns(commands.get(0)), replyTime.get());
     }
 
     /** Finds the leader for the next request. It throws like {@link #send}. */
     void awaitLeader() {
-        finder.survivor().check();
-        pool.giveBack(leader(callTime.begin(0)));
+        final CallTime time = callTime.begin(0);
+        pool.giveBack(leader(new NodeSearch(finder, pool, CallKind.CHANGE, time), time));
     }
 
-    private NodeConnection leader(final CallTime time) {
-        final NodeConnection idle = idleLeader(time);
-        if (idle != null) {
-            return idle;
-        }
+    private NodeConnection leader(final NodeSearch search, final CallTime time) {
+        cluster.survivor().check();
+        final NodeConnection idle = search.idleLeader();
         try {
-            return open(time);
+            return idle != null ? idle : open(search, time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnavailableException("interrupted");
         }
     }
 
-    private @Nullable NodeConnection idleLeader(final CallTime time) {
-        final NodeConnection idle = calls.pooledLeader(true);
-        if (idle == null) {
-            return null;
-        }
-        watch.guard(idle, 0);
-        if (!finder.leaveIfDeposed(idle) && calls.isLive(idle, new LeaderFinder.Rounds(time))) {
-            return idle;
-        }
-        idle.close();
-        pool.drop(idle.address());
-        return null;
-    }
-
-    private NodeConnection open(final CallTime time) throws InterruptedException {
+    private NodeConnection open(final NodeSearch search, final CallTime time) throws InterruptedException {
         if (!openings.tryAcquire(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            throw finder.noLeaderFound();
+            throw cluster.noLeaderFound();
         }
         try {
-            NodeConnection connection = finder.leader() == null ? searchIfUnknown(time) : null;
-            if (connection == null) {
-                connection = idleLeader(time); // Another call may have ended meanwhile.
-            }
-            return connection == null ? finder.connectToLeader(time) : connection;
+            final NodeConnection found = cluster.leader() == null ? searchIfUnknown(search, time) : null;
+            return found != null ? found : search.next();
         } finally {
             openings.release();
         }
     }
 
     /** One search at a time is enough. Returns null if another call has found the leader. */
-    private @Nullable NodeConnection searchIfUnknown(final CallTime time) throws InterruptedException {
-        if (!search.tryLock(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            throw finder.noLeaderFound();
+    private @Nullable NodeConnection searchIfUnknown(final NodeSearch search, final CallTime time)
+            throws InterruptedException {
+        if (!searching.tryLock(time.endNs() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw cluster.noLeaderFound();
         }
         try {
-            return finder.leader() == null ? finder.connectToLeader(time) : null;
+            return cluster.leader() == null ? search.next() : null;
         } finally {
-            search.unlock();
+            searching.unlock();
         }
     }
 
@@ -151,7 +126,6 @@ public final class JobConnections implements AutoCloseable {
     public void close() {
         if (!isClosed.getAndSet(true)) {
             refresh.release();
-            watch.close();
             calls.close();
         }
     }

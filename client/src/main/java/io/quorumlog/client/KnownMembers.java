@@ -13,27 +13,15 @@ import java.util.regex.Pattern;
 
 /**
  * The newest member list that a node has reported, and what follows from it for each address. It keeps only the current
- * members' addresses and the seeds, which are the addresses that the client was given. Guarded by its finder's lock.
+ * members' addresses and the seeds, which are the addresses that the client was given. Guarded by its cluster's lock.
  */
 final class KnownMembers {
     private static final Pattern MEMBER = Pattern.compile("member_([0-9]{1,5})");
     private static final Pattern CLIENT_ADDRESS = Pattern.compile("(?:^|,)client=([^,]+)");
     private static final int MOST_MEMBERS = 64;
 
-    /** How promising an address is, best first. */
-    enum Rank {
-        /** A voter, or not known to be anything else. */
-        VOTER,
-        LEARNER,
-        /** The last attempt to connect failed. */
-        UNREACHABLE,
-        /** A seed whose node is not a member any more. */
-        REMOVED
-    }
-
     private final List<ServerAddress> seeds;
     private final Map<ServerAddress, Integer> ids = new HashMap<>(); // A seed may be another name for a member.
-    private final Set<ServerAddress> unreachable = new HashSet<>();
     private final Set<ServerAddress> answered = new HashSet<>();
     private Map<Integer, ServerAddress> members = Map.of();
     private Set<Integer> learners = Set.of();
@@ -65,11 +53,9 @@ final class KnownMembers {
         if (nodeId != 0) {
             ids.put(address, nodeId);
         }
-        unreachable.remove(address);
         answered.add(address);
         answered.removeIf(this::isForgotten);
         ids.keySet().removeIf(this::isForgotten);
-        unreachable.removeIf(this::isForgotten);
     }
 
     private boolean takeList(Map<String, String> status, int nodeId) {
@@ -78,7 +64,7 @@ final class KnownMembers {
         status.forEach((key, line) -> {
             Matcher member = MEMBER.matcher(key);
             Matcher client = CLIENT_ADDRESS.matcher(line);
-            ServerAddress address = member.matches() && client.find() ? LeaderFinder.believed(client.group(1)) : null;
+            ServerAddress address = member.matches() && client.find() ? parseAddress(client.group(1)) : null;
             if (address != null && listed.size() < MOST_MEMBERS) {
                 int id = Integer.parseInt(member.group(1));
                 listed.put(id, address);
@@ -103,6 +89,11 @@ final class KnownMembers {
         return seeds.stream().filter(seed -> isOf(seed, id)).findFirst().orElse(members.get(id));
     }
 
+    /** The ID of the node at this address; 0 if it is unknown. */
+    int idAt(ServerAddress address) {
+        return ids.getOrDefault(address, 0);
+    }
+
     boolean isOf(ServerAddress address, int id) {
         return ids.getOrDefault(address, -1) == id;
     }
@@ -114,24 +105,22 @@ final class KnownMembers {
 
     /** Whether the member that advertises this address has answered at another one. */
     boolean hasAnsweredElsewhere(ServerAddress address) {
-        return answered.stream().anyMatch(other -> !other.equals(address) && isOf(other, ids.getOrDefault(address, 0)));
+        return answered.stream().anyMatch(other -> !other.equals(address) && isOf(other, idAt(address)));
     }
 
-    void onUnreachable(ServerAddress address) {
-        if (!isForgotten(address)) {
-            unreachable.add(address);
-        }
+    /** The address itself if it is verified, and otherwise preferably a seed of the same node. */
+    ServerAddress bestAddress(ServerAddress address) {
+        ServerAddress best = isVerified(address) ? null : addressOf(idAt(address));
+        return best == null ? address : best;
     }
 
-    Rank rank(ServerAddress address) {
-        if (isRemoved(address)) {
-            return Rank.REMOVED;
+    /** The address that a node has named; null if it is missing or invalid. */
+    static ServerAddress parseAddress(String address) {
+        try {
+            return address == null || address.isEmpty() ? null : ServerAddress.parse(address);
+        } catch (IllegalArgumentException e) {
+            return null;
         }
-        // While members have never changed, the seeds stay first: they may be the only addresses that work.
-        if ((index > 0 || !learners.isEmpty()) && unreachable.contains(address)) {
-            return Rank.UNREACHABLE;
-        }
-        return isVoter(address) ? Rank.VOTER : Rank.LEARNER;
     }
 
     /** False only if the node there is known to be a learner, or no member. */
@@ -147,7 +136,8 @@ final class KnownMembers {
                 && seeds.stream().allMatch(seed -> isRemoved(seed) || !ids.containsKey(seed));
     }
 
-    private boolean isRemoved(ServerAddress address) {
+    /** Whether the address is a seed whose node is not a member any more. */
+    boolean isRemoved(ServerAddress address) {
         Integer id = ids.get(address);
         return id != null && !members.isEmpty() && !members.containsKey(id);
     }

@@ -3,26 +3,44 @@ package io.quorumlog.client;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.ServerAddress;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Asks the other members for the leader while a reply is overdue, once for all calls. Each address has its own thread, because it may be
+ * Asks the other members for the leader while a reply or a handshake is overdue, once for all calls. Each address has its own thread, because it may be
  * silent too. Thread-safe.
  */
 @NullMarked
 final class LeaderWatch {
     static final long OVERDUE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private static final long INTERVAL_MS = 50;
+    /** A blocking request is overdue this long after its BLOCK time. */
+    private static final long AFTER_BLOCK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long INTERVAL_MS = 25;
+
+    /** A call that waits says so at least this often. */
+    private static final long NEED_MS = 50;
+
     private static final long PAUSE_AFTER_FAILURE_MS = 500;
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** A connection stays open for this long, so that a leader that is often slow does not cause a handshake each time. */
     private static final long LINGER_MS = 10_000;
 
+    /** Ends the wait for a node because another one leads. */
+    static final class Superseded extends InterruptedIOException {
+        private static final long serialVersionUID = 1L;
+
+        private Superseded(final String message) {
+            super(message);
+        }
+    }
+
+    private final Cluster cluster;
     private final LeaderFinder finder;
 
     /** For each address with a thread, when a call last needed its answer. */
@@ -30,35 +48,53 @@ final class LeaderWatch {
 
     private volatile boolean isClosed;
 
-    LeaderWatch(final LeaderFinder finder) {
+    LeaderWatch(final Cluster cluster, final LeaderFinder finder) {
+        this.cluster = cluster;
         this.finder = finder;
+    }
+
+    static Superseded deposed() {
+        return new Superseded("is no longer the leader");
     }
 
     /** Makes the next request fail once it is overdue, and another node leads in a higher term. */
     void guard(final NodeConnection connection, final long blockNs) {
-        connection.watch(System.nanoTime() + blockNs + OVERDUE_NS, this::onOverdue);
+        connection.watch(new NodeConnection.Watch(Math.max(OVERDUE_NS, blockNs + AFTER_BLOCK_NS), overdue -> {
+            if (isDeposed(overdue)) {
+                throw deposed();
+            }
+        }));
     }
 
-    private void onOverdue(final NodeConnection connection) throws IOException {
-        if (isDeposed(connection)) {
-            throw new IOException("is no longer the leader");
-        }
+    /** Makes a handshake that starts now fail once it is overdue, and another node says that it leads. */
+    NodeConnection.Watch ofHandshake() {
+        final long startNs = System.nanoTime();
+        return new NodeConnection.Watch(OVERDUE_NS, overdue -> {
+            if (cluster.leaveForLeader(overdue.address(), startNs)) {
+                throw new Superseded("does not answer, and another node leads");
+            }
+            askOthers(overdue);
+        });
     }
 
     /**
      * Returns whether another node is known to lead in a higher term. It does not wait, and the members are asked only as long as
-     * it is called at least every {@value #INTERVAL_MS} ms.
+     * it is called at least every {@value #NEED_MS} ms.
      */
     boolean isDeposed(final NodeConnection connection) {
-        if (finder.leaveIfDeposed(connection)) {
+        if (cluster.leaveIfDeposed(connection.address(), connection.status())) {
             return true;
         }
-        finder.othersThan(connection).forEach(this::need);
+        askOthers(connection);
         return false;
     }
 
+    private void askOthers(final NodeConnection connection) {
+        cluster.othersThan(connection.address(), connection.status()).forEach(this::need);
+    }
+
     private synchronized void need(final ServerAddress address) {
-        if (!isClosed && neededNs.put(address, System.nanoTime()) == null) {
+        if (neededNs.put(address, System.nanoTime()) == null) {
             final Thread thread = new Thread(() -> run(address), "quorumlog-leader-watch");
             thread.setDaemon(true);
             thread.start();
@@ -84,9 +120,9 @@ final class LeaderWatch {
 
     private void askWhileNeeded(final ServerAddress address) throws InterruptedException {
         try (NodeConnection connection = finder.connect(address, System.nanoTime() + ATTEMPT_NS)) {
-            while (!isClosed && wasNeededWithin(address, LINGER_MS)) {
+            while (wasNeededWithin(address, isClosed ? NEED_MS : LINGER_MS)) {
                 Thread.sleep(INTERVAL_MS);
-                if (wasNeededWithin(address, INTERVAL_MS)) {
+                if (wasNeededWithin(address, NEED_MS)) {
                     finder.greet(connection, System.nanoTime() + ATTEMPT_NS);
                 }
             }
@@ -100,6 +136,7 @@ final class LeaderWatch {
         }
     }
 
+    /** Keeps no idle connections from now on. The watch still works, because a tail outlives its client. */
     void close() {
         isClosed = true;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Records for a replica's health whether it can read and write its log. One thread records, and any thread may ask. */
 @NullMarked
 final class LogContact {
-    /** An idle replica reads once per second, and a failover takes a few seconds. */
+    /** An idle replica reads several times per second, and a failover takes a few seconds. */
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(5);
 
     private volatile long lastReadNs = System.nanoTime();

@@ -3,6 +3,7 @@ package io.quorumlog.client;
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.quorumlog.client.internal.Requests;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
 /** Feeds a machine's log to a replica's {@link Applier}, completes its proposals, and writes its verdicts and ticks. It runs in one thread. */
 @NullMarked
 final class LogFollower<M extends StateMachine> {
-    /** How long a read waits for messages. */
-    static final long LONGEST_WAIT_MS = 1000;
+    /** How long a read waits for messages. A silent leader is noticed only after that. */
+    static final long LONGEST_WAIT_MS = Requests.SLICE_MS;
 
     private final MachineLog log;
     private final ReplicaState<M> replica;

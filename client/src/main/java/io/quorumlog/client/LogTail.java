@@ -1,5 +1,6 @@
 package io.quorumlog.client;
 
+import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.ClusterIds;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
@@ -56,8 +57,8 @@ import java.util.stream.StreamSupport;
  * itself.
  *
  * <p>The tail polls with READ and a short BLOCK instead of using TAIL, so it detects within two seconds that a node has
- * crashed, is unreachable, or is partitioned from the leader. It then resumes on another node, after the last entry
- * that it returned. It buffers at most one READ reply, which is up to 4 MiB.
+ * crashed, is unreachable, or is partitioned from the leader. It leaves a silent leader as soon as another one is elected.
+ * It then resumes on another node, after the last entry that it returned. It buffers at most one READ reply, which is up to 4 MiB.
  *
  * <p>On every new connection, the tail first reads that last entry again, and stops if the log holds a different entry
  * at that index.
@@ -66,12 +67,18 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private static final int BATCH = 1000;
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(Requests.SLICE_MS);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long LONGEST_ATTEMPT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A node may hold a READ for this long, to wait for entries and for its leader's confirmation. */
+    private static final long HOLD_NS = TimeUnit.MILLISECONDS.toNanos(800);
+
+    /** The tail reports an outage after the client's timeout plus this time. */
+    private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LeaderFinder finder;
+    private final Cluster cluster;
     private final MemberRefresh refresh;
     private final AtomicBoolean isReleased = new AtomicBoolean();
-    private final long timeoutNs;
+    private final long longestOutageNs;
     private final Deque<Entry> fetched = new ArrayDeque<>();
     private volatile NodeConnection connection; // or null
     private volatile CompletableFuture<NodeConnection> search; // for the next one, or null
@@ -93,15 +100,16 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private boolean readAnswered; // the READ is answered, with entries or without
     private boolean anyFound;
     private long answerByNs; // when something more of their answers must have come
-    private long attemptNs = LeaderFinder.FIRST_ATTEMPT_NS; // how long a node may be silent; longer after all were
+    private long patienceNs; // how long this connection's node may be silent
     private long leftNs = System.nanoTime(); // when the caller was last given something
     private long waitedNs; // in this attempt
     private long silentNs; // in those before it, all of which failed
 
     LogTail(LeaderFinder finder, MemberRefresh refresh, long timeoutNs, long from) {
         this.finder = finder;
+        this.cluster = finder.cluster();
         this.refresh = refresh;
-        this.timeoutNs = timeoutNs;
+        this.longestOutageNs = timeoutNs + GRACE_NS;
         this.position = Math.max(0, from);
         this.seeksFirst = position == 0;
         refresh.retain();
@@ -279,8 +287,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      * the rest.
      */
     private void fetch(long deadlineNs) {
-        finder.survivor().check();
-        if (connection != null && !asked && finder.hasBetterThan(connection.address())) {
+        cluster.survivor().check();
+        if (connection != null && !asked && cluster.hasBetterThan(connection.address())) {
             dropConnection();
         }
         long beganNs = System.nanoTime();
@@ -296,7 +304,6 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             waitedNs = 0;
             silentNs = 0;
             lacksLeader = false;
-            attemptNs = LeaderFinder.FIRST_ATTEMPT_NS;
         } catch (ServerErrorException e) {
             dropConnection();
             if (rereadsLast() && e instanceof TrimmedException) {
@@ -320,36 +327,37 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         }
     }
 
-    /** Counts the time in which nodes were asked in vain. Time in which this process was stopped does not count. */
+    /** Counts the time in which nodes were asked in vain. One wait alone is never enough, because this process may have been stopped. */
     private void onFailure(IOException e, long beganNs, long deadlineNs) {
         long nowNs = System.nanoTime();
         boolean isOver = !(e instanceof SocketTimeoutException) || connection != null && answerByNs - nowNs <= 0;
-        waitedNs += Math.min(nowNs - beganNs, Math.min(deadlineNs - beganNs, SLICE_NS + attemptNs));
+        waitedNs += Math.min(nowNs - beganNs, Math.min(deadlineNs - beganNs, longestOutageNs / 2));
         if (!isOver || closed) {
             return;
         }
         if (connection != null) {
             lacksLeader |= Replies.namesNoLeader(connection.status());
-            finder.suspect(connection.address(), e);
+            cluster.onFailure(connection.address(), LeaderFinder.inWords(e));
             dropConnection();
         }
         silentNs += waitedNs;
         waitedNs = 0;
-        if (silentNs > timeoutNs + SLICE_NS) {
+        if (silentNs >= longestOutageNs) {
             silentNs = 0;
             String problem = lacksLeader ? "no leader found" : "no node is responding";
             lacksLeader = false;
-            throw new UnavailableException(problem + finder.because());
+            throw new UnavailableException(problem + cluster.because());
         }
     }
 
     private void ask() throws IOException {
-        answerByNs = System.nanoTime() + SLICE_NS + attemptNs;
+        answerByNs = System.nanoTime() + HOLD_NS + patienceNs;
         asked = true;
         readAnswered = false;
         anyFound = false;
         String from = since != null ? Requests.since(since) : Long.toString(rereadsLast() ? position - 1 : position);
         byte[] read = Requests.read(from, BATCH, Requests.SLICE_MS, isStale);
+        finder.watch().guard(connection, SLICE_NS);
         connection.send(Requests.joined(read, verifying ? Requests.LAST : Requests.LEADER), answerByNs);
     }
 
@@ -379,14 +387,14 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             leader = connection.nextReply();
         }
         asked = false;
-        finder.answered(connection.address(), null);
+        cluster.onServed(connection.address());
         if (anyFound) {
             return;
         }
         if (verifying) {
             checkLength(leader);
         } else if (Replies.leader(leader).isEmpty()) {
-            finder.suspect(connection.address(), "reports no leader");
+            cluster.onFailure(connection.address(), "reports no leader");
             dropConnection();
         } else if (position == 0) {
             position = 1; // The log is empty. Asked for this index, a node says where it begins.
@@ -398,12 +406,12 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     /** A node that can't confirm its end of the log is left like one that has failed. */
     private void checkConfirmed(Reply reply, long deadlineNs) throws IOException {
         if (Replies.isNotLeader(reply)) {
-            finder.leaderIs(Replies.leaderAddress((Reply.Failure) reply));
+            cluster.leaderIs(Replies.leaderAddress((Reply.Failure) reply));
             throw new IOException("lags behind the leader");
         }
         if (Replies.isNoLeader(reply)) {
             lacksLeader = true;
-            finder.suspect(connection.address(), "reports no leader");
+            cluster.onFailure(connection.address(), "reports no leader");
             dropConnection();
             LeaderFinder.pause(PAUSE_NS, deadlineNs);
             throw new IOException("reports no leader");
@@ -415,9 +423,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         if (last instanceof Reply.Failure failure) {
             ServerAddress leader = Replies.isNotLeader(last) ? Replies.leaderAddress(failure) : null;
             if (leader == null) {
-                finder.suspect(connection.address(), "reports no leader");
+                cluster.onFailure(connection.address(), "reports no leader");
             } else {
-                finder.leaderIs(leader);
+                cluster.leaderIs(leader);
             }
             dropConnection();
             return;
@@ -446,7 +454,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
 
     private void awaitMore(long deadlineNs) throws IOException {
         if (connection.read()) {
-            answerByNs = Deadlines.later(answerByNs, connection.lastHeardNs() + attemptNs);
+            answerByNs = Deadlines.later(answerByNs, connection.lastHeardNs() + patienceNs);
         } else {
             connection.awaitInput(Deadlines.earlier(answerByNs, deadlineNs));
         }
@@ -476,8 +484,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     /** Waits for a connection up to the deadline; the search for it goes on until a next call. */
     private void connect(long deadlineNs) throws IOException {
         if (search == null) {
-            long eachNs = attemptNs;
-            search = Search.start(() -> toAnyNode(eachNs));
+            search = Search.start(this::toAnyNode);
         }
         if (closed) { // before search was there to be given up
             Search.giveUp(search);
@@ -497,43 +504,28 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             throw new IOException("closed");
         } catch (ExecutionException e) {
             search = null;
-            finder.survivor().check();
+            cluster.survivor().check();
             if (e.getCause() instanceof AccessException refusal) {
                 throw new AccessException(refusal.getMessage());
             }
-            if (e.getCause() instanceof SocketTimeoutException) {
-                attemptNs = Math.min(2 * attemptNs, LONGEST_ATTEMPT_NS); // the network may be slow
-            }
             throw new IOException("can't be reached", e.getCause());
         }
+        patienceNs = cluster.patienceNs(connection.address());
         verifying = hasCheckpoint;
         comparesLast = lastTerm != 0 && !isLastTrimmed;
         isLastTrimmed = false; // A restore may bring its index back.
         checkPlace();
     }
 
-    /**
-     * Connects to the first node that can be reached; each has {@code eachNs} for it. If none can, pauses, and throws
-     * what the last one did.
-     */
-    private NodeConnection toAnyNode(long eachNs) throws IOException {
-        IOException last = new IOException("no node is left to try");
-        NodeRound nodes = new NodeRound(finder, true);
-        for (ServerAddress address = nodes.next(); address != null; address = nodes.next()) {
-            try {
-                NodeConnection found = finder.connect(address, System.nanoTime() + eachNs);
-                if (!nodes.postpones(address)) {
-                    return found;
-                }
-                found.close();
-            } catch (IOException e) {
-                finder.suspect(address, e);
-                last = e;
-            }
+    /** Tries each node once. If none can serve the tail, it pauses and throws. */
+    private NodeConnection toAnyNode() throws IOException {
+        CallTime unlimited = CallTime.until(System.nanoTime() + Deadlines.NEVER_NS);
+        NodeConnection found = new NodeSearch(finder, ConnectionPool.NONE, CallKind.READ, unlimited).nextInRound();
+        if (found == null) {
+            LeaderFinder.pause(PAUSE_NS, unlimited.endNs());
+            throw new IOException("no node is left to try");
         }
-        finder.checkRefusals(false);
-        LeaderFinder.pause(PAUSE_NS, Deadlines.after(Duration.ofNanos(PAUSE_NS)));
-        throw last;
+        return found;
     }
 
     /**
@@ -544,7 +536,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      */
     private void checkPlace() throws IOException {
         String id = connection.clusterId();
-        if (!finder.isOfThisCluster(connection) || "".equals(id) && !clusterId.isEmpty()) {
+        if (!cluster.isOfThisCluster(connection.status()) || "".equals(id) && !clusterId.isEmpty()) {
             throw new IOException("has no data of this cluster");
         }
         if (id == null || id.isEmpty()) {
@@ -565,7 +557,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
                     + ": the tail's next entry, " + position + ", belongs to the old cluster " + clusterId);
         }
         clusterId = id;
-        finder.survivor().onRead();
+        cluster.survivor().onRead();
     }
 
     private void dropConnection() {

@@ -17,45 +17,45 @@ import java.util.Set;
 final class MeantCluster {
     private static final Logger LOG = System.getLogger(QuorumLogClient.class.getName());
 
+    /** Says which of the given addresses must name a new ID before the client follows it. */
+    enum Switch {
+        /** A node that is only down may come back with the log that this client writes or reads. */
+        WHEN_ALL_AGREE,
+        /** Workers must continue by themselves after a restore, even if an old address stays dead. */
+        WHEN_ALL_THAT_ANSWER_AGREE
+    }
+
     private final Set<ServerAddress> given;
-    private final Map<ServerAddress, String> named =
-            new HashMap<>(); // by the given addresses: the id that each named last
+    private final Switch rule;
+
+    /** What given addresses have named since one last named the current ID. It is empty for one that has not answered. */
+    private final Map<ServerAddress, String> named = new HashMap<>();
+
     private String id = ""; // empty: none was named yet
     private boolean isReplaced;
 
-    /** Whether learned addresses must name the ID, and given ones that do not answer have no say. */
-    private final boolean isForJobs;
-
-    MeantCluster(Collection<ServerAddress> given) {
-        this(given, false);
-    }
-
-    MeantCluster(Collection<ServerAddress> given, boolean isForJobs) {
-        this.isForJobs = isForJobs;
+    MeantCluster(Collection<ServerAddress> given, Switch rule) {
         this.given = new HashSet<>(given);
-    }
-
-    boolean includes(ServerAddress address, String clusterId) {
-        return includes(address, clusterId, true);
+        this.rule = rule;
     }
 
     /**
      * Whether the node at an address belongs to the cluster. The first id that a given address names decides. Another
-     * id replaces it only when all given addresses name that one.
+     * id replaces it only as the {@link Switch} allows. A learned address must name the current id.
      *
      * @param clusterId the id that the node names. It is null or empty if the node names none, as one without
-     *     data does. Such a node is taken for one of the cluster.
+     *     data does. At a given address, such a node is taken for one of the cluster.
      * @param givenDecide false once the cluster has moved away from the given addresses.
      */
     synchronized boolean includes(ServerAddress address, String clusterId, boolean givenDecide) {
-        if (isForJobs && !given.contains(address)) {
-            return !id.isEmpty() && id.equals(clusterId);
+        if (!given.contains(address)) {
+            return id.isEmpty() ? clusterId == null : id.equals(clusterId);
         }
         if (clusterId == null || clusterId.isEmpty()) {
             onNoAnswer(address);
             return true;
         }
-        if (!givenDecide || !given.contains(address)) {
+        if (!givenDecide) {
             return id.isEmpty() || id.equals(clusterId);
         }
         named.put(address, clusterId);
@@ -74,7 +74,7 @@ final class MeantCluster {
             id = clusterId;
             isReplaced = true;
         }
-        if (isForJobs && id.equals(clusterId)) {
+        if (id.equals(clusterId)) {
             named.clear();
         }
         return id.equals(clusterId);
@@ -82,7 +82,7 @@ final class MeantCluster {
 
     /** This counts only after a new ID has appeared, because an older failure says nothing about the node today. */
     synchronized void onNoAnswer(ServerAddress address) {
-        if (isForJobs && given.contains(address) && !named.isEmpty()) {
+        if (rule == Switch.WHEN_ALL_THAT_ANSWER_AGREE && given.contains(address) && !named.isEmpty()) {
             named.put(address, "");
         }
     }

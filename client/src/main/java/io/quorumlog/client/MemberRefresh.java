@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Asks a node for the members every second, on its own thread and connection. New connections alone are not enough: a
  * client may be idle, or stay with one node until that is the last known member to be removed. Thread-safe.
  *
- * <p>It runs while the client or one of its tails is open. Its failures make no node suspect, and reach no caller.
+ * <p>It runs while the client or one of its tails is open. Its failures reach no caller.
  */
 final class MemberRefresh {
     /** A client connects on first use, or after this time. */
@@ -21,12 +21,14 @@ final class MemberRefresh {
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final LeaderFinder finder;
+    private final Cluster cluster;
     private final long connectsAtNs;
     private int users;
     private Thread thread; // null without users
 
     MemberRefresh(LeaderFinder finder, Duration unused) {
         this.finder = finder;
+        this.cluster = finder.cluster();
         this.connectsAtNs = System.nanoTime() + unused.toNanos();
     }
 
@@ -52,7 +54,7 @@ final class MemberRefresh {
             long pauseMs = PERIOD_MS;
             while (true) {
                 Thread.sleep(pauseMs);
-                if (finder.knowsMembers() || !finder.hasConnected() && connectsAtNs - System.nanoTime() <= 0) {
+                if (cluster.knowsMembers() || !cluster.hasConnected() && connectsAtNs - System.nanoTime() <= 0) {
                     connection = ask(connection);
                     pauseMs = connection != null ? PERIOD_MS : Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
                 }
@@ -94,7 +96,7 @@ final class MemberRefresh {
 
     /** A connection that is worth keeping, or null. */
     private NodeConnection askAny() throws InterruptedException {
-        for (ServerAddress address : finder.candidates(true)) {
+        for (ServerAddress address : cluster.candidates(true)) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
@@ -112,7 +114,7 @@ final class MemberRefresh {
 
     /** A learner, or a node without a leader, may not hear of the next change. */
     private boolean keepIfInformed(NodeConnection connection) {
-        boolean isInformed = finder.isVoter(connection.address())
+        boolean isInformed = cluster.isVoter(connection.address())
                 && !connection.status().getOrDefault("leader_address", "").isEmpty();
         if (!isInformed) {
             connection.close();

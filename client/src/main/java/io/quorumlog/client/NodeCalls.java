@@ -4,110 +4,64 @@ import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
-import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.client.internal.StatusText;
 import io.quorumlog.codec.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * Sends one request and gives one reply, from whichever node serves it, in the caller's thread and within its time.
- * Thread-safe.
- */
+/** Runs requests on a node that serves them, in the caller's thread and within its time. Thread-safe. */
+@NullMarked
 final class NodeCalls implements AutoCloseable {
-    static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
     /** Election timeouts for which a leader may work on a transfer or a membership change. That is not idle time. */
     private static final int SILENT_TIMEOUTS = 6;
-
-    private enum Kind {
-        /** A READ of the log. */
-        READ,
-        /** Another request that changes nothing. */
-        REPEATABLE,
-        ONCE
-    }
 
     private final LeaderFinder finder;
     private final CallTime callTime;
     private final ConnectionPool pool;
 
-    NodeCalls(LeaderFinder finder, CallTime callTime) {
-        this(finder, callTime, new ConnectionPool(8, Duration.ofSeconds(30)));
-    }
-
-    NodeCalls(LeaderFinder finder, CallTime callTime, ConnectionPool pool) {
-        this.pool = pool;
+    NodeCalls(final LeaderFinder finder, final CallTime callTime, final ConnectionPool pool) {
         this.finder = finder;
         this.callTime = callTime;
+        this.pool = pool;
     }
 
-    /** A command that only the leader carries out. */
-    Reply leader(byte[] frame, boolean repeatable) {
-        finder.survivor().check();
-        CallTime time = callTime.begin(0);
-        LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
-        do {
-            NodeConnection connection = pooledLeader(repeatable);
-            if (connection == null) {
-                connection = finder.connectToLeader(time);
-            }
-            if (!repeatable) {
-                long timeoutMs = StatusText.number(connection.status(), "election_timeout_ms");
-                time.onMoved(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SILENT_TIMEOUTS * timeoutMs));
-            }
-            Reply reply;
-            try {
-                reply = exchange(
-                        connection, frame, 1, repeatable ? rounds.attemptNs() : Deadlines.NEVER_NS, time, rounds);
-            } catch (UnavailableException e) {
-                throw repeatable ? e : new UncertainException("interrupted, so the request may or may not take effect");
-            }
-            if (reply == null && !repeatable) {
-                throw new UncertainException("no reply, so the request may or may not take effect" + finder.because());
-            }
-            if (reply != null) {
-                rounds.answered();
-                if (!mustBeRepeated(reply) && !(repeatable && Replies.isUncertain(reply))) {
-                    return reply;
-                }
-            }
-        } while (finder.next(rounds));
-        throw new UnavailableException("no leader answered" + finder.because());
+    /** Runs a command that does not block. */
+    Reply call(final CallKind kind, final byte[] frame) {
+        return call(kind, frame, 0);
     }
 
-    /** See {@link QuorumLogClient#commandsOnce}. */
-    List<Reply> leaderOnce(List<byte[]> frames, final long blockNs) {
-        finder.survivor().check();
-        CallTime time = callTime.begin(blockNs);
-        LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
-        do {
-            List<Reply> replies = exchangeOnce(liveLeader(time, rounds), frames, time);
-            rounds.answered();
-            // A refused request is repeated only if no later one can have taken effect, so that the order holds.
-            while (!replies.isEmpty() && mustBeRepeated(replies.get(replies.size() - 1))) {
-                replies.remove(replies.size() - 1);
-            }
-            if (!replies.isEmpty()) {
-                return replies;
-            }
-        } while (finder.next(rounds));
-        throw new UnavailableException("no leader answered" + finder.because());
+    /**
+     * Runs a command that may block for this long.
+     *
+     * @throws UncertainException if it is a change that may or may not take effect
+     */
+    Reply call(final CallKind kind, final byte[] frame, final long blockNs) {
+        return certain(pipeline(kind, List.of(frame), blockNs).getFirst());
+    }
+
+    /** Returns the replies to the first commands, at least one. Those of a change may be UNCERTAIN. The others have had no effect. */
+    List<Reply> pipeline(final CallKind kind, final List<byte[]> frames, final long blockNs) {
+        final List<Reply> replies =
+                repeat(kind, frames, blockNs, all -> all.stream().allMatch(Replies::needsAnotherLeader));
+        // A refused command may be sent again only if no later one can have taken effect, so that the order holds.
+        while (Replies.needsAnotherLeader(replies.getLast())) {
+            replies.removeLast();
+        }
+        return replies;
     }
 
     /** Runs all commands on the leader, each at most once. */
-    List<Reply> allOnce(List<byte[]> frames, long blockNs) {
-        List<Reply> replies = new ArrayList<>();
+    List<Reply> allOnce(final List<byte[]> frames) {
+        final List<Reply> replies = new ArrayList<>();
         while (replies.size() < frames.size()) {
             try {
-                leaderOnce(frames.subList(replies.size(), frames.size()), blockNs)
+                pipeline(CallKind.CHANGE, frames.subList(replies.size(), frames.size()), 0)
                         .forEach(reply -> replies.add(certain(reply)));
             } catch (UnavailableException | AccessException e) {
                 if (replies.isEmpty() || e instanceof HistoryChangedException) {
@@ -120,283 +74,111 @@ final class NodeCalls implements AutoCloseable {
         return replies;
     }
 
-    private static Reply certain(Reply reply) {
+    private static Reply certain(final Reply reply) {
         if (reply instanceof Reply.Failure failure && Replies.isUncertain(failure)) {
             throw new UncertainException(failure.text() + "; the command may or may not take effect");
         }
         return reply;
     }
 
-    /** A leader that has just answered. On an idle connection to a dead one, the outcome would be needlessly unknown. */
-    private NodeConnection liveLeader(CallTime time, LeaderFinder.Rounds rounds) {
-        NodeConnection connection = pooledLeader(true);
-        if (connection != null && isLive(connection, rounds)) {
-            return connection;
-        }
-        return finder.connectToLeader(time);
+    /** Returns the reply to EXEC, or the first error. */
+    Reply transaction(final List<byte[]> commands) {
+        final List<byte[]> frames = new ArrayList<>(commands);
+        frames.addFirst(Requests.of("MULTI"));
+        frames.add(Requests.of("EXEC"));
+        return outcome(repeat(CallKind.CHANGE, frames, 0, replies -> Replies.needsAnotherLeader(outcome(replies))));
     }
 
-    boolean isLive(NodeConnection connection, LeaderFinder.Rounds rounds) {
-        return System.nanoTime() - connection.lastHeardNs() < JUST_HEARD_NS || stillLeads(connection, rounds);
+    private static Reply outcome(final List<Reply> replies) {
+        return replies.stream()
+                .filter(Reply.Failure.class::isInstance)
+                .findFirst()
+                .orElse(replies.getLast());
     }
 
-    /** Asks the node as a new connection would. Closes the connection unless the result is true. */
-    private boolean stillLeads(NodeConnection connection, LeaderFinder.Rounds rounds) {
-        boolean leads = false;
-        try {
-            finder.greet(connection, rounds.attemptDeadlineNs());
-            leads = "leader".equals(connection.status().get("role")) && finder.isOfThisCluster(connection);
-        } catch (SocketTimeoutException e) {
-            finder.failed(connection.address(), e, rounds);
-        } catch (IOException e) {
-            // Only this connection may be broken or logged out, so the node is not suspect.
-        } finally {
-            if (!leads) {
-                connection.close();
+    /**
+     * Sends the commands until a node serves them. If a repeat is not safe, it sends them again only if they were refused.
+     *
+     * @param isRefused whether these replies prove that none of the commands has had an effect
+     */
+    private List<Reply> repeat(
+            final CallKind kind,
+            final List<byte[]> frames,
+            final long blockNs,
+            final Predicate<List<Reply>> isRefused) {
+        final CallTime time = callTime.begin(blockNs);
+        final NodeSearch search = new NodeSearch(finder, pool, kind, time);
+        while (true) {
+            final NodeConnection connection = search.next();
+            final long endNs = time.endNs();
+            final List<Reply> replies = exchange(search, connection, frames, blockNs, time);
+            if (kind.isRepeatSafe() ? replies.stream().noneMatch(NodeCalls::isUnserved) : !isRefused.test(replies)) {
+                return replies;
             }
+            time.setBack(endNs); // A failed attempt is no progress, or an idle timeout would never end in an outage.
         }
-        return leads;
     }
 
-    List<Reply> exchangeOnce(NodeConnection connection, List<byte[]> frames, CallTime time) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        frames.forEach(all::writeBytes);
-        List<Reply> replies = new ArrayList<>();
+    private static boolean isUnserved(final Reply reply) {
+        return Replies.needsAnotherLeader(reply) || Replies.isUncertain(reply);
+    }
+
+    /** Makes one attempt on a connection that this search has found. Each reply that is lost becomes the error UNCERTAIN. */
+    List<Reply> exchange(
+            final NodeSearch search,
+            final NodeConnection connection,
+            final List<byte[]> frames,
+            final long blockNs,
+            final CallTime time) {
+        final CallKind kind = search.kind();
+        final ByteArrayOutputStream request = new ByteArrayOutputStream();
+        frames.forEach(request::writeBytes);
+        if (kind == CallKind.READ) {
+            finder.cluster().survivor().onRead();
+        }
+        final List<Reply> replies = new ArrayList<>();
         try {
-            connection.send(all.toByteArray(), time.endNs());
+            expectSilence(connection, kind, blockNs, time);
+            connection.send(request.toByteArray(), time.endNs());
             while (replies.size() < frames.size()) {
-                replies.add(connection.receiveLarge(time));
+                // Only a request that can be repeated has anything to gain from giving up before the call's time ends.
+                replies.add(
+                        kind.isRepeatSafe()
+                                ? connection.receive(time, blockNs + search.patienceNs(connection))
+                                : connection.receiveLarge(time));
             }
-            if (replies.stream().anyMatch(Replies::isLoggedOut)) {
-                connection.close();
-            } else {
-                pool.giveBack(connection);
-            }
+            search.onReplies(connection, replies);
         } catch (IOException e) {
-            connection.close();
-            if (!Thread.currentThread().isInterrupted()) {
-                finder.suspect(connection.address(), e);
-            }
-            Reply unknown = new Reply.Failure(
-                    "UNCERTAIN no reply from " + connection.address() + ": " + LeaderFinder.inWords(e));
-            replies.addAll(Collections.nCopies(frames.size() - replies.size(), unknown));
+            search.onLoss(connection, e);
+            replies.addAll(Collections.nCopies(frames.size() - replies.size(), inPlaceOfReply(connection, kind, e)));
         }
         return replies;
     }
 
-    NodeConnection pooledLeader(boolean repeatable) {
-        ServerAddress leader = finder.leader();
-        return repeatable && leader != null ? pooled(leader) : null;
-    }
-
-    private NodeConnection pooled(ServerAddress address) {
-        NodeConnection connection = pool.take(address);
-        if (connection != null && !finder.isOfThisCluster(connection)) {
-            connection.close();
-            return null;
+    /** Sets how long the node may work on the request before the other members are asked for the leader. */
+    private void expectSilence(
+            final NodeConnection connection, final CallKind kind, final long blockNs, final CallTime time) {
+        long silenceNs = kind == CallKind.NODE_CHANGE ? Deadlines.NEVER_NS : blockNs;
+        if (kind == CallKind.ADMINISTRATION) {
+            final long timeoutMs = StatusText.number(connection.status(), "election_timeout_ms");
+            silenceNs = TimeUnit.MILLISECONDS.toNanos(SILENT_TIMEOUTS * timeoutMs);
+            time.onMoved(System.nanoTime() + silenceNs);
         }
-        return connection;
+        finder.watch().guard(connection, silenceNs);
     }
 
-    /** A command that any node carries out, or for which any node names the one that does. */
-    Reply any(byte[] frame) {
-        return any(frame, 0);
+    /** A READ that is cut short returns the entries that have arrived. */
+    private static Reply inPlaceOfReply(final NodeConnection connection, final CallKind kind, final IOException e) {
+        final List<Reply> entries = kind == CallKind.READ ? connection.takeElements() : List.of();
+        return entries.isEmpty()
+                ? new Reply.Failure("UNCERTAIN no reply from " + connection.address() + ": " + LeaderFinder.inWords(e))
+                : new Reply.Array(entries);
     }
 
-    /** The same for a command that may block for this long. */
-    Reply any(final byte[] frame, final long blockNs) {
-        return any(frame, 1, blockNs, Kind.REPEATABLE);
-    }
-
-    /** The same for a command that is sent again only if a node has refused it. */
-    Reply anyOnce(final byte[] frame) {
-        return any(frame, 1, 0, Kind.ONCE);
-    }
-
-    /**
-     * A READ that blocks for {@code blockMs}. If the time is up before the whole reply has come, gives the entries that
-     * are here.
-     */
-    Reply read(byte[] frame, long blockMs) {
-        return any(frame, 1, TimeUnit.MILLISECONDS.toNanos(blockMs), Kind.READ);
-    }
-
-    /** Commands that change nothing; see {@link QuorumLogClient#commands}. */
-    List<Reply> anyPipelined(List<byte[]> frames) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        frames.forEach(all::writeBytes);
-        Reply reply = any(all.toByteArray(), frames.size(), 0, Kind.REPEATABLE);
-        return frames.size() > 1 && reply instanceof Reply.Array array
-                ? array.values()
-                : Collections.nCopies(frames.size(), reply);
-    }
-
-    private Reply any(byte[] frame, int count, long blockNs, Kind kind) {
-        finder.survivor().check();
-        CallTime time = callTime.begin(blockNs);
-        LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
-        boolean isRead = kind == Kind.READ;
-        boolean lacksLeader = false;
-        do {
-            NodeRound nodes = new NodeRound(finder, isRead);
-            for (ServerAddress address = nodes.next(); address != null; address = nodes.next()) {
-                if (!rounds.timeIsLeft()) {
-                    break;
-                }
-                NodeConnection connection = connectionTo(address, kind, rounds);
-                if (connection == null || isRead && !beginRead(connection, nodes)) {
-                    continue;
-                }
-                long endNs = time.endNs();
-                Reply reply = kind == Kind.ONCE
-                        ? certain(exchangeOnce(connection, List.of(frame), time).get(0))
-                        : exchange(connection, frame, count, rounds.attemptNs() + blockNs, time, rounds);
-                if (reply == null && isRead) {
-                    reply = part(connection);
-                }
-                if (reply == null) {
-                    lacksLeader |= Replies.namesNoLeader(connection.status());
-                    continue;
-                }
-                rounds.answered();
-                if (!mustBeRepeated(reply)) {
-                    if (isRead) {
-                        finder.readerIs(address);
-                    }
-                    return reply;
-                }
-                time.setBack(endNs); // A refusal is no progress, or an idle timeout would never end an outage's call.
-                lacksLeader = true;
-                if (Replies.isNotLeader(reply)) {
-                    break; // to the one it names, which is the first candidate now
-                }
-                finder.answered(address, "reports no leader");
-                pool.drop(address); // Through a load balancer, a new connection may reach another node.
-            }
-        } while (finder.next(rounds));
-        throw new UnavailableException((lacksLeader ? "no leader found" : "no node answered") + finder.because());
-    }
-
-    /** False if another node should serve the read; the connection is then given up. */
-    private boolean beginRead(NodeConnection connection, NodeRound nodes) {
-        if (!finder.isOfThisCluster(connection)) {
-            finder.suspect(connection.address(), "has no data of this cluster");
-            connection.close();
-            return false;
-        }
-        if (nodes.postpones(connection.address())) {
-            pool.giveBack(connection);
-            return false;
-        }
-        finder.survivor().onRead();
-        return true;
-    }
-
-    private static Reply part(NodeConnection connection) {
-        List<Reply> elements = connection.takeElements();
-        return elements.isEmpty() ? null : new Reply.Array(elements);
-    }
-
-    private NodeConnection connectionTo(ServerAddress address, Kind kind, LeaderFinder.Rounds rounds) {
-        NodeConnection pooled = pooled(address);
-        // On an idle connection to a dead node, the outcome of a change would be needlessly unknown.
-        if (pooled != null && (kind != Kind.ONCE || isLive(pooled, rounds))) {
-            return pooled;
-        }
-        try {
-            return finder.connect(address, rounds.attemptDeadlineNs());
-        } catch (IOException e) {
-            finder.failed(address, e, rounds);
-            return null;
-        }
-    }
-
-    /**
-     * One request, one reply; null if there is none, and then the node is suspect.
-     *
-     * @param count the number of commands in the frame
-     * @param silenceNs for how long nothing may come
-     * @throws UnavailableException if interrupted; the node may have got the request.
-     */
-    private Reply exchange(
-            NodeConnection connection,
-            byte[] frame,
-            int count,
-            long silenceNs,
-            CallTime time,
-            LeaderFinder.Rounds rounds) {
-        long endNs = time.endNs();
-        try {
-            connection.send(frame, time.endNs());
-            Reply reply =
-                    count == 1 ? connection.receive(time, silenceNs) : receiveAll(connection, count, time, silenceNs);
-            finder.answered(connection.address(), Replies.isNoLeader(reply) ? "reports no leader" : null);
-            if (Replies.isLoggedOut(reply)) {
-                connection.close();
-            } else {
-                pool.giveBack(connection);
-            }
-            return reply;
-        } catch (IOException e) {
-            connection.close();
-            time.setBack(endNs); // Bytes that were of no use give no time for more attempts.
-            if (e instanceof SocketTimeoutException) {
-                rounds.replyTimedOut();
-            }
-            finder.failed(connection.address(), e, rounds);
-            return null;
-        }
-    }
-
-    /** The replies as one array, or else the error that concerns the whole connection. */
-    private static Reply receiveAll(NodeConnection connection, int count, CallTime time, long silenceNs)
-            throws IOException {
-        List<Reply> replies = new ArrayList<>();
-        while (replies.size() < count) {
-            replies.add(connection.receive(time, silenceNs));
-        }
-        return replies.stream()
-                .filter(reply -> Replies.isNotLeader(reply) || Replies.isNoLeader(reply) || Replies.isLoggedOut(reply))
-                .findFirst()
-                .orElse(new Reply.Array(replies));
-    }
-
-    private boolean mustBeRepeated(Reply reply) {
-        if (Replies.isNotLeader(reply)) {
-            finder.leaderIs(Replies.leaderAddress((Reply.Failure) reply));
-            return true;
-        }
-        if (Replies.isNoLeader(reply)) {
-            finder.leaderIs(null);
-            return true;
-        }
-        return false;
-    }
-
-    /** Closes idle connections; calls under way go on. */
+    /** Closes the idle connections. Calls in progress continue. */
     @Override
     public void close() {
+        finder.watch().close();
         pool.close();
-    }
-
-    Reply transaction(List<byte[]> commands) {
-        List<byte[]> frames = new ArrayList<>(commands);
-        frames.add(0, Requests.of("MULTI".getBytes(StandardCharsets.US_ASCII)));
-        frames.add(Requests.of("EXEC".getBytes(StandardCharsets.US_ASCII)));
-        finder.survivor().check();
-        CallTime time = callTime.begin(0);
-        LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
-        do {
-            List<Reply> replies = exchangeOnce(liveLeader(time, rounds), frames, time);
-            rounds.answered();
-            Reply outcome = replies.stream()
-                    .filter(Reply.Failure.class::isInstance)
-                    .findFirst()
-                    .orElse(replies.get(frames.size() - 1));
-            if (!mustBeRepeated(outcome)) {
-                return outcome;
-            }
-        } while (finder.next(rounds));
-        throw new UnavailableException("no leader answered" + finder.because());
     }
 }

@@ -18,7 +18,8 @@ final class Outcomes {
         long lastNumber = attempt.number() + attempt.count() - 1; // A batch is stored as a whole or not at all.
         Reply reply;
         try {
-            reply = calls.leader(Requests.of("OUTCOME", Long.toString(id), Long.toString(lastNumber)), true);
+            reply = calls.call(
+                    CallKind.LEADER_QUERY, Requests.of("OUTCOME", Long.toString(id), Long.toString(lastNumber)));
         } catch (UnavailableException e) {
             throw stillUnknown(attempt, e.getMessage());
         }

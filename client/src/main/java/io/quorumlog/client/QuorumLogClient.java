@@ -64,6 +64,8 @@ public final class QuorumLogClient implements AutoCloseable {
     public static final int MAX_BATCH_BYTES = 256 * 1024;
 
     private static final int MAX_TRANSACTION_COMMANDS = 20_000;
+    private static final int MAX_IDLE = 8;
+    private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(30);
 
     /** The default nodes to contact first: the three that {@code scripts/cluster start} starts. */
     public static final String DEFAULT_SERVERS = "127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502";
@@ -72,6 +74,7 @@ public final class QuorumLogClient implements AutoCloseable {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Access access;
+    private final Cluster cluster;
     private final LeaderFinder finder;
     private final MemberRefresh refresh;
     private final NodeCalls calls;
@@ -83,8 +86,9 @@ public final class QuorumLogClient implements AutoCloseable {
     private QuorumLogClient(Builder builder, Access access) {
         this.access = access;
         this.callTime = CallTime.of(builder.timeout, builder.timeoutIsOfIdleness);
-        this.finder = new LeaderFinder(builder.servers, access);
-        this.calls = new NodeCalls(finder, callTime);
+        this.cluster = new Cluster(builder.servers, MeantCluster.Switch.WHEN_ALL_AGREE);
+        this.finder = new LeaderFinder(cluster, access);
+        this.calls = new NodeCalls(finder, callTime, new ConnectionPool(MAX_IDLE, MAX_IDLE_TIME));
         Writer writer = builder.isPlain ? null : new Writer(builder.writerName);
         try {
             this.pipeline = new AppendPipeline(finder, callTime, builder.maxInflightBytes, writer);
@@ -318,7 +322,9 @@ public final class QuorumLogClient implements AutoCloseable {
         while (true) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
             long sliceMs = Math.max(0, Math.min(Requests.SLICE_MS, leftMs));
-            List<Entry> entries = Replies.entries(calls().read(Requests.read(from, count, sliceMs, isStale), sliceMs));
+            byte[] frame = Requests.read(from, count, sliceMs, isStale);
+            List<Entry> entries =
+                    Replies.entries(calls().call(CallKind.READ, frame, TimeUnit.MILLISECONDS.toNanos(sliceMs)));
             if (!entries.isEmpty() || leftMs <= sliceMs) {
                 return entries;
             }
@@ -389,7 +395,8 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     private List<Entry> readFresh(String from, int count) {
-        return Replies.entries(calls().read(Requests.of("READ", from, "COUNT", Integer.toString(count), "FRESH"), 0));
+        return Replies.entries(
+                calls().call(CallKind.READ, Requests.of("READ", from, "COUNT", Integer.toString(count), "FRESH")));
     }
 
     /**
@@ -397,7 +404,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * there for an index that is yet to come, and miss all entries before it.
      */
     private void checkPlace(long from, List<Entry> entries) {
-        if (!entries.isEmpty() || !finder.isClusterReplaced()) {
+        if (!entries.isEmpty() || !cluster.isReplaced()) {
             return;
         }
         long last = last();
@@ -415,14 +422,14 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws ServerErrorException if the node's reply is malformed.
      */
     public long last() {
-        return Replies.number(calls().leader(Requests.LAST, true));
+        return Replies.number(calls().call(CallKind.LEADER_QUERY, Requests.LAST));
     }
 
     /**
      * Like {@link #last}, and equally linearizable, but a follower can reply too.
      */
     public long lastFresh() {
-        return Replies.number(calls().any(Requests.LAST_FRESH));
+        return Replies.number(calls().call(CallKind.QUERY, Requests.LAST_FRESH));
     }
 
     /**
@@ -433,7 +440,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws ServerErrorException if the node's reply is malformed.
      */
     public Map<String, String> status() {
-        return Replies.status(calls().any(Requests.STATUS));
+        return Replies.status(calls().call(CallKind.QUERY, Requests.STATUS));
     }
 
     /**
@@ -443,7 +450,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws ServerErrorException if the node's reply is malformed.
      */
     public Optional<Leader> leader() {
-        return Replies.leader(calls().any(Requests.LEADER));
+        return Replies.leader(calls().call(CallKind.QUERY, Requests.LEADER));
     }
 
     /**
@@ -453,7 +460,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws ServerErrorException if the node's reply is malformed.
      */
     public List<Member> members() {
-        return Replies.members(calls().any(Requests.MEMBERS));
+        return Replies.members(calls().call(CallKind.QUERY, Requests.MEMBERS));
     }
 
     /**
@@ -465,7 +472,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
      */
     public void transfer(int memberId) {
-        Replies.checked(calls().leader(Requests.of("TRANSFER", Integer.toString(memberId)), false));
+        Replies.checked(calls().call(CallKind.ADMINISTRATION, Requests.of("TRANSFER", Integer.toString(memberId))));
     }
 
     /**
@@ -480,7 +487,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
      */
     public long trim(long index) {
-        return Replies.number(calls().leader(Requests.of("TRIM", Long.toString(index)), false));
+        return Replies.number(calls().call(CallKind.CHANGE, Requests.of("TRIM", Long.toString(index))));
     }
 
     /**
@@ -510,8 +517,7 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     private long changeMembers(String... words) {
-        // The leader may be silent while an earlier change commits, so the request must not be repeated early.
-        return Replies.number(calls().leader(Requests.of(words), false));
+        return Replies.number(calls().call(CallKind.ADMINISTRATION, Requests.of(words)));
     }
 
     /** Sends an arbitrary command with its words encoded as UTF-8; see {@link #command(byte[][])}. */
@@ -549,19 +555,21 @@ public final class QuorumLogClient implements AutoCloseable {
         byte[] frame = Requests.of(arguments);
         long blockNs = BlockTime.ns(arguments);
         if (ReadOnlyCommands.includes(arguments)) {
-            return calls().any(frame, blockNs);
+            return calls().call(CallKind.QUERY, frame, blockNs);
         }
         // A node without a leader holds a change, whose outcome would be needlessly unknown at the timeout.
         return switch (name(arguments)) {
-            case "CLIENT", "ERASE" -> calls().anyOnce(frame); // They act on the node that gets them.
-            case "XADD" -> calls().leaderOnce(List.of(frame), 0).get(0);
-            default -> calls().allOnce(List.of(frame), blockNs).get(0);
+            case "CLIENT", "ERASE" -> calls().call(CallKind.NODE_CHANGE, frame);
+            case "TRANSFER", "ADD", "REMOVE", "REPLACE" -> calls().call(CallKind.ADMINISTRATION, frame);
+            case "XADD" -> calls().pipeline(CallKind.CHANGE, List.of(frame), 0).get(0);
+            default -> calls().call(CallKind.CHANGE, frame, blockNs);
         };
     }
 
     /**
      * Pipelines commands to the leader, and runs each at most once. Use it for commands that are not idempotent, such as
-     * XADD. A command is sent again only after NOTLEADER or NOLEADER, and never out of order.
+     * XADD. A command is sent again only after NOTLEADER or NOLEADER, and never out of order. The call stops waiting for a
+     * silent leader as soon as another one is elected.
      *
      * @param commands 1 to {@link #MAX_BATCH_ENTRIES} commands with short replies, each as for {@link #command(byte[][])}.
      * @return the replies to the first commands, at least one. If there are fewer replies than commands, the leader has
@@ -576,7 +584,8 @@ public final class QuorumLogClient implements AutoCloseable {
         final long blockNs = commands.stream()
                 .mapToLong(BlockTime::ns)
                 .reduce(0, (sum, ns) -> Math.min(sum + ns, Deadlines.NEVER_NS));
-        return calls().leaderOnce(commands.stream().map(Requests::of).toList(), blockNs);
+        return calls().pipeline(
+                        CallKind.CHANGE, commands.stream().map(Requests::of).toList(), blockNs);
     }
 
     /**
@@ -597,8 +606,8 @@ public final class QuorumLogClient implements AutoCloseable {
         }
         List<byte[]> frames = commands.stream().map(Requests::of).toList();
         return commands.stream().allMatch(ReadOnlyCommands::includes)
-                ? calls().anyPipelined(frames)
-                : calls().allOnce(frames, 0);
+                ? calls().pipeline(CallKind.QUERY, frames, 0)
+                : calls().allOnce(frames);
     }
 
     private static void checkPipeline(List<byte[][]> commands) {
@@ -732,8 +741,8 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /** Returns new connections with this client's settings. They outlive the client, so the caller closes them. */
     JobConnections newJobConnections() {
-        finder.survivor().check();
-        return new JobConnections(finder.verifiedAddresses(), access, timeout());
+        cluster.survivor().check();
+        return new JobConnections(cluster.verifiedAddresses(), access, timeout());
     }
 
     Duration timeout() {
@@ -741,8 +750,8 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /** For tests. */
-    LeaderFinder finder() {
-        return finder;
+    Cluster cluster() {
+        return cluster;
     }
 
     private NodeCalls calls() {

@@ -28,6 +28,11 @@ final class Replies {
         return reply instanceof Reply.Failure failure && failure.code().equals("NOLEADER");
     }
 
+    /** Whether the node did nothing, for either of those reasons. */
+    static boolean needsAnotherLeader(Reply reply) {
+        return isNotLeader(reply) || isNoLeader(reply);
+    }
+
     /** Such a node holds a read for some election timeouts, which may be longer than the client waits for its NOLEADER. */
     static boolean namesNoLeader(Map<String, String> status) {
         return "".equals(status.get("leader_address"));

@@ -64,11 +64,6 @@ final class SurvivorCheck {
         isUsed = true;
     }
 
-    /** The ID of the cluster that the client works with; empty while no node has reported one. */
-    synchronized String id() {
-        return id;
-    }
-
     /** Why the client has stopped; null if it has not. */
     String reason() {
         return reason;

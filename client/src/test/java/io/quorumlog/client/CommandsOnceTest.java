@@ -54,7 +54,7 @@ class CommandsOnceTest {
 
     private void addAndIdle() throws InterruptedException {
         add("first");
-        TimeUnit.NANOSECONDS.sleep(NodeCalls.JUST_HEARD_NS + 1_000_000); // no event to wait for: idleness is time
+        TimeUnit.NANOSECONDS.sleep(NodeSearch.JUST_HEARD_NS + 1_000_000); // no event to wait for: idleness is time
     }
 
     @Test

@@ -131,7 +131,7 @@ final class CutOffReadTest extends WriterFixture {
 
         assertEquals(List.of(), client.readStale(2, 1, Duration.ofMillis(600)));
 
-        final ServerAddress next = client.finder().candidates(true).get(0);
+        final ServerAddress next = client.cluster().candidates(true).get(0);
         assertEquals(lone.address(), next.toString(), "no read waits for the silent node");
         assertEquals(1, client.readStale(1, 2).size());
         try (LogTail tail = client.tail(1).allowStale()) {

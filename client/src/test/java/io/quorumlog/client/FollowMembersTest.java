@@ -79,12 +79,16 @@ class FollowMembersTest {
         learner.withStatus(lines);
     }
 
+    private static LeaderFinder finder(FakeNode seed) {
+        return new LeaderFinder(new Cluster(addresses(seed), MeantCluster.Switch.WHEN_ALL_AGREE), Access.ANONYMOUS);
+    }
+
     private static void visit(LeaderFinder finder, FakeNode node) throws IOException {
         finder.connect(addresses(node).get(0), Deadlines.after(PATIENCE)).close();
     }
 
-    private static void awaitKnown(LeaderFinder finder, FakeNode node) {
-        await().atMost(PATIENCE).until(() -> finder.candidates().containsAll(addresses(node)));
+    private static void awaitKnown(Cluster cluster, FakeNode node) {
+        await().atMost(PATIENCE).until(() -> cluster.candidates(false).containsAll(addresses(node)));
     }
 
     private static boolean wasRead(FakeNode node) {
@@ -110,7 +114,7 @@ class FollowMembersTest {
         setVoters(100, a, d, e);
         b.close();
         c.close();
-        Stream.of(writer, reader, closed).forEach(client -> awaitKnown(client.finder(), d));
+        Stream.of(writer, reader, closed).forEach(client -> awaitKnown(client.cluster(), d));
         setVoters(200, d, e, f);
         d.follows(f);
         e.follows(f);
@@ -133,25 +137,25 @@ class FollowMembersTest {
         setVoters(0, a, b);
         b.knowsNoLeader();
         setVoters(100, a, c);
-        LeaderFinder finder = new LeaderFinder(addresses(b), Access.ANONYMOUS);
+        LeaderFinder finder = finder(b);
         MemberRefresh refresh = new MemberRefresh(finder, Duration.ZERO);
         refresh.retain();
         closedLater(refresh::release);
 
-        awaitKnown(finder, c);
+        awaitKnown(finder.cluster(), c);
     }
 
     @Test
     void removedMembersAreForgottenAndSeedsComeLast() throws IOException {
-        LeaderFinder finder = new LeaderFinder(addresses(a), Access.ANONYMOUS);
+        LeaderFinder finder = finder(a);
         setVoters(100, a, b);
         visit(finder, a);
         setVoters(200, c);
         visit(finder, c);
-        assertEquals(addresses(c, a), finder.candidates());
+        assertEquals(addresses(c, a), finder.cluster().candidates(false));
 
         visit(finder, a);
-        assertEquals(addresses(c, a), finder.candidates(), "a has missed its removal");
+        assertEquals(addresses(c, a), finder.cluster().candidates(false), "a has missed its removal");
 
         a.ofCluster("y");
         assertThrows(IOException.class, () -> visit(finder, a), "another cluster has got the address");
@@ -159,26 +163,24 @@ class FollowMembersTest {
 
     @Test
     void uncommittedMembershipIsDroppedWhenItsIndexIsCommitted() throws IOException {
-        LeaderFinder finder = new LeaderFinder(addresses(a), Access.ANONYMOUS);
+        LeaderFinder finder = finder(a);
         setVoters(100, a, b);
         visit(finder, a);
         a.withStatus("membership_index:0", "commit_index:100", a.memberLine(""));
         visit(finder, a);
 
-        assertEquals(addresses(a), finder.candidates());
+        assertEquals(addresses(a), finder.cluster().candidates(false));
     }
 
     @Test
     void readsAndTailsAvoidALearner() throws IOException {
         a.log().add("1");
         setLearner(b);
-        LeaderFinder finder = new LeaderFinder(addresses(b), Access.ANONYMOUS);
-        NodeRound round = new NodeRound(finder, true);
-        assertEquals(addresses(b).get(0), round.next());
+        LeaderFinder finder = finder(b);
         visit(finder, b);
-        assertTrue(round.postpones(addresses(b).get(0)));
-        assertEquals(addresses(a, b), List.of(round.next(), round.next()));
-        assertEquals(addresses(b, a), finder.candidates(), "STATUS is still asked of the given node");
+        assertTrue(finder.cluster().hasBetterThan(addresses(b).get(0)));
+        assertEquals(addresses(a, b), finder.cluster().candidates(true));
+        assertEquals(addresses(b, a), finder.cluster().candidates(false), "STATUS is still asked of the given node");
 
         // After a stall the voter counts as unreachable, so try again.
         await().atMost(PATIENCE).until(() -> {
@@ -214,12 +216,12 @@ class FollowMembersTest {
 
     @Test
     void unreachableAdvertisedVotersComeAfterALearner() throws IOException {
-        LeaderFinder finder = new LeaderFinder(addresses(b), Access.ANONYMOUS);
+        LeaderFinder finder = finder(b);
         setLearner(b);
         visit(finder, b);
         a.ofCluster("y");
         assertThrows(IOException.class, () -> visit(finder, a));
 
-        assertEquals(addresses(b, a), finder.candidates(true));
+        assertEquals(addresses(b, a), finder.cluster().candidates(true));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlog.client;
 
 import static java.util.stream.Collectors.joining;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.client.internal.Access;
@@ -24,9 +25,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the job libraries' leader.txt, whose header explains the steps. */
 final class LeaderCasesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** The job library repeats searches of this length. */
+    private static final Duration SEARCH = Duration.ofSeconds(3);
 
     private final List<Node> nodes = List.of(new Node("a", 1), new Node("b", 2), new Node("c", 3), new Node("d", 4));
+    private Cluster cluster;
     private LeaderFinder finder;
     private NodeConnection found;
 
@@ -40,7 +45,7 @@ final class LeaderCasesTest {
         Node(final String name, final int id) {
             this.name = name;
             this.id = id;
-            set("state=up cluster=x term=5 leader=a members=abc index=0");
+            set("state=up cluster=x term=5 leader=a members=abc index=0 delay=0");
         }
 
         void set(final String assignments) {
@@ -50,7 +55,8 @@ final class LeaderCasesTest {
             }
         }
 
-        boolean reply(final FakeNode.Session session) throws IOException {
+        boolean reply(final FakeNode.Session session) throws IOException, InterruptedException {
+            Thread.sleep(Long.parseLong(values.get("delay")));
             switch (values.get("state")) {
                 case "down" -> session.close();
                 case "refusing" -> session.reply("-NOAUTH Authentication required.\r\n");
@@ -96,25 +102,43 @@ final class LeaderCasesTest {
             final String[] sides = step.split(" -> ", 2);
             final String[] words = sides[0].split(" ", 3);
             switch (words[0]) {
-                case "given" -> finder = new LeaderFinder(addresses(words[1]), Access.ANONYMOUS, true);
+                case "given" -> create(addresses(words[1]));
                 case "set" -> named(words[1]).forEach(node -> node.set(words[2]));
                 default -> assertEquals(sides[1], answer(words), step);
             }
         }
     }
 
+    private void create(final List<ServerAddress> given) {
+        cluster = new Cluster(given, MeantCluster.Switch.WHEN_ALL_THAT_ANSWER_AGREE);
+        finder = new LeaderFinder(cluster, Access.ANONYMOUS);
+    }
+
+    private boolean isDeposed() {
+        return cluster.leaveIfDeposed(found.address(), found.status()) || !cluster.isOfThisCluster(found.status());
+    }
+
     private String answer(final String[] words) {
         return switch (words[0]) {
-            case "find" -> find();
+            case "find", "retry" -> find();
             case "ask" -> ask(addresses(words[1]).get(0));
-            case "deposed" -> finder.leaveIfDeposed(found) || !finder.isOfThisCluster(found) ? "yes" : "no";
-            case "others" -> namesOf(finder.othersThan(found));
+            case "deposed" -> isDeposed() ? "yes" : "no";
+            case "others" -> namesOf(cluster.othersThan(found.address(), found.status()));
             default -> throw new AssertionError("unknown step " + words[0]);
         };
     }
 
+    /** A stall can make any search fail, so their number is not checked. */
     private String find() {
-        try (NodeConnection connection = finder.connectToLeader(CallTime.of(PATIENCE, false))) {
+        return await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(PATIENCE)
+                .ignoreException(UnavailableException.class)
+                .until(this::search, _ -> true);
+    }
+
+    private String search() {
+        try (NodeConnection connection = finder.connectToLeader(CallTime.of(SEARCH, false))) {
             found = connection;
             return namesOf(List.of(connection.address()));
         } catch (AccessException e) {

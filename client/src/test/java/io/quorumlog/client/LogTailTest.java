@@ -195,7 +195,7 @@ class LogTailTest {
         a.trim(5);
         Position checkpoint = new Position("", 4, 9, 9);
         try (LogTail tail = client.tailAfter(checkpoint)) {
-            while (!a.received().contains("READ 5 COUNT 1000 BLOCK 1000")) {
+            while (!a.received().contains("READ 5 COUNT 1000 BLOCK 200")) {
                 assertNull(tail.next(Duration.ofMillis(50)));
             }
             assertEquals(checkpoint.term(), tail.checkpoint().term());
@@ -281,7 +281,7 @@ class LogTailTest {
     void tailFromZeroHasAPlaceOfItsOwnOnceANodeHasAnswered() {
         try (LogTail tail = client.tail(0)) {
             while (a.received().stream()
-                            .filter("READ 1 COUNT 1000 BLOCK 1000"::equals)
+                            .filter("READ 1 COUNT 1000 BLOCK 200"::equals)
                             .count()
                     < 2) {
                 assertNull(tail.next(Duration.ofMillis(50)));

@@ -159,7 +159,7 @@ final class LoggedFailuresTest extends WriterFixture {
 
     @Test
     void watchOfTheLeaderLogsAFailure() throws IOException, NoSuchAlgorithmException {
-        final LeaderWatch watch = new LeaderWatch(finder(brokenTls()));
+        final LeaderWatch watch = finder(brokenTls()).watch();
         final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         try (NodeConnection leader =
                 NodeConnection.open(ServerAddress.parse(b.address()), Access.ANONYMOUS, deadlineNs)) {
@@ -177,7 +177,8 @@ final class LoggedFailuresTest extends WriterFixture {
     }
 
     private LeaderFinder finder(final Access access) {
-        return new LeaderFinder(ServerAddress.parseList(a.address()), access);
+        return new LeaderFinder(
+                new Cluster(ServerAddress.parseList(a.address()), MeantCluster.Switch.WHEN_ALL_AGREE), access);
     }
 
     private long count(final String start) {

@@ -55,7 +55,7 @@ final class LostReplyTest extends WriterFixture {
     @Test
     void slowChangeIsAwaited() {
         once("XREADGROUP", (words, session) -> {
-            TimeUnit.NANOSECONDS.sleep(LeaderFinder.FIRST_ATTEMPT_NS * 3 / 2);
+            TimeUnit.NANOSECONDS.sleep(AddressHistory.USUAL_PATIENCE_NS * 3 / 2);
             session.reply(":1\r\n");
         });
 

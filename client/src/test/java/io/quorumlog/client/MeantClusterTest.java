@@ -1,5 +1,6 @@
 package io.quorumlog.client;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,7 +24,7 @@ class MeantClusterTest {
     private static final ServerAddress B = new ServerAddress("b", 1);
     private static final ServerAddress LEARNED = new ServerAddress("c", 1);
 
-    private final MeantCluster meant = new MeantCluster(List.of(A, B));
+    private final MeantCluster meant = new MeantCluster(List.of(A, B), MeantCluster.Switch.WHEN_ALL_AGREE);
     private final FakeNode node = new FakeNode();
     private final FakeNode other = new FakeNode();
 
@@ -35,42 +36,48 @@ class MeantClusterTest {
 
     @Test
     void learnedAddressCountsOnlyWithTheSameId() {
-        assertTrue(meant.includes(A, "x"));
+        assertTrue(includes(A, "x"));
 
-        assertFalse(meant.includes(LEARNED, "y"));
-        assertTrue(meant.includes(LEARNED, "x"));
-        assertTrue(meant.includes(LEARNED, null), "a node without data names none");
-        assertTrue(meant.includes(LEARNED, ""), "nor does an empty ID");
+        assertFalse(includes(LEARNED, "y"));
+        assertTrue(includes(LEARNED, "x"));
+        assertFalse(includes(LEARNED, ""), "a node without data may join any cluster");
+        assertTrue(includes(B, ""), "unless its address was given");
         assertEquals("x", meant.id());
     }
 
     @Test
     void learnedAddressDecidesNothing() {
-        assertTrue(meant.includes(LEARNED, "y"));
+        assertFalse(includes(LEARNED, "y"));
 
-        assertTrue(meant.includes(A, "x"));
-        assertFalse(meant.includes(LEARNED, "y"));
+        assertTrue(includes(A, "x"));
+        assertFalse(includes(LEARNED, "y"));
     }
 
     @Test
     void newClusterIsMeantWhenAllGivenAddressesNameIt() {
-        meant.includes(A, "x");
-        meant.includes(B, "x");
+        includes(A, "x");
+        includes(B, "x");
 
-        assertFalse(meant.includes(A, "y"));
-        assertFalse(meant.includes(LEARNED, "y"));
+        assertFalse(includes(A, "y"));
+        assertFalse(includes(LEARNED, "y"));
         assertFalse(meant.isReplaced());
-        assertTrue(meant.includes(B, "y"));
-        assertTrue(meant.includes(A, "y"));
+        assertTrue(includes(B, "y"));
+        assertTrue(includes(A, "y"));
         assertTrue(meant.isReplaced());
-        assertFalse(meant.includes(LEARNED, "x"));
+        assertFalse(includes(LEARNED, "x"));
     }
 
     @Test
     void newClusterIsNotMeantWhileAGivenAddressIsSilent() {
-        meant.includes(A, "x");
+        includes(A, "x");
 
-        assertFalse(meant.includes(A, "y"), "b may still be of x");
+        assertFalse(includes(A, "y"), "b may still be of x");
+        meant.onNoAnswer(B);
+        assertFalse(includes(A, "y"), "even if it is down");
+    }
+
+    private boolean includes(ServerAddress address, String clusterId) {
+        return meant.includes(address, clusterId, true);
     }
 
     private static QuorumLogClient client(FakeNode given, Duration timeout) {
@@ -94,6 +101,28 @@ class MeantClusterTest {
 
             assertTrue(e.getMessage().contains("belongs to another cluster, with id y instead of x"), e.getMessage());
             assertEquals(List.of(), other.log());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void clientStaysWithItsClusterWhileAGivenNodeIsDown() {
+        node.ofCluster("x").log().add("old");
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(node.address() + "," + other.address())
+                .timeout(Duration.ofSeconds(1))
+                .build()) {
+            other.close();
+            await().ignoreException(UnavailableException.class).until(() -> client.last() == 1);
+
+            node.ofCluster("y").breakConnections();
+
+            assertThrows(UnavailableException.class, () -> client.append(bytes("a")));
+            assertThrows(UnavailableException.class, () -> client.command("DEL", "s"));
+            try (LogTail tail = client.tail(1)) {
+                assertThrows(UnavailableException.class, () -> tail.next(LONG));
+            }
+            assertEquals(List.of("LAST"), node.received().stream().distinct().toList());
         }
     }
 

@@ -124,7 +124,7 @@ class ReadStartTest extends WriterFixture {
         a.log().add("x");
         a.script((words, session) -> {
             if (words.contains("FRESH")) {
-                TimeUnit.NANOSECONDS.sleep(LeaderFinder.FIRST_ATTEMPT_NS * 3 / 2);
+                TimeUnit.NANOSECONDS.sleep(AddressHistory.USUAL_PATIENCE_NS * 3 / 2);
             }
             return false;
         });

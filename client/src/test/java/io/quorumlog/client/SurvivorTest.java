@@ -103,7 +103,7 @@ class SurvivorTest extends WriterFixture {
         writer.last();
         a.withStatus("cluster_id:");
         CompletableFuture<Long> append = writer.appendAsync(bytes("new"));
-        await().atMost(PATIENCE).until(() -> writer.finder().troubles().contains("has not committed"));
+        await().atMost(PATIENCE).until(() -> writer.cluster().because().contains("has not committed"));
 
         recreate();
 
@@ -159,7 +159,7 @@ class SurvivorTest extends WriterFixture {
         b.withStatus("cluster_id:");
         QuorumLogClient reader = clientOf(b, a);
         reader.last();
-        reader.finder().leaderIs(null); // so that b is asked first
+        reader.cluster().leaderIs(null); // so that b is asked first
         recreate();
 
         assertStops(() -> reader.read(2, 1));
@@ -176,7 +176,7 @@ class SurvivorTest extends WriterFixture {
 
         a.knowsNoLeader();
         CompletableFuture<Long> append = writer.appendAsync(bytes("later"));
-        await().atMost(PATIENCE).until(() -> writer.finder().troubles().contains("is an old member"));
+        await().atMost(PATIENCE).until(() -> writer.cluster().because().contains("is an old member"));
         a.leads();
         assertEquals(2, append.join());
     }

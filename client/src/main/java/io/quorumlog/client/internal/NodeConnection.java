@@ -44,6 +44,9 @@ public final class NodeConnection implements AutoCloseable {
         void check(NodeConnection connection) throws IOException;
     }
 
+    /** A request is overdue once its node has been silent for this time. */
+    public record Watch(long silenceNs, OverdueCheck check) {}
+
     private final ServerAddress address;
     private final SocketChannel channel;
     private ByteChannel stream; // the same, or TLS on it
@@ -60,8 +63,8 @@ public final class NodeConnection implements AutoCloseable {
     private Reply.Failure loginFailure; // of an optional login; null: there was none
     private long lastHeardNs = System.nanoTime();
     private Map<String, String> status = Map.of();
-    private OverdueCheck overdueCheck; // or null
-    private long overdueNs;
+    private Watch watch; // or null
+    private long watchedSinceNs;
 
     private NodeConnection(
             ServerAddress address, Access.Login login, SocketChannel channel, Selector selector, SelectionKey key) {
@@ -81,13 +84,20 @@ public final class NodeConnection implements AutoCloseable {
      * @throws IOException if none of them answers by the deadline; its message fits behind the address.
      */
     public static NodeConnection open(ServerAddress address, Access access, long deadlineNs) throws IOException {
+        return open(address, access, deadlineNs, null);
+    }
+
+    /** Does the same with a {@link #watch} that starts before the connection does. It may be null. */
+    public static NodeConnection open(ServerAddress address, Access access, long deadlineNs, Watch watch)
+            throws IOException {
         InetAddress[] hosts = NameResolver.resolve(address, deadlineNs);
         IOException trouble = new IOException("no address");
         for (int i = 0; i < hosts.length; i++) {
             long nowNs = System.nanoTime();
             long shareNs = (deadlineNs - nowNs) / (hosts.length - i);
             try {
-                return connect(address, access, new InetSocketAddress(hosts[i], address.port()), nowNs + shareNs);
+                return connect(
+                        address, access, new InetSocketAddress(hosts[i], address.port()), nowNs + shareNs, watch);
             } catch (InterruptedIOException e) {
                 if (!(e instanceof SocketTimeoutException)) {
                     throw e;
@@ -101,7 +111,8 @@ public final class NodeConnection implements AutoCloseable {
     }
 
     private static NodeConnection connect(
-            ServerAddress address, Access access, InetSocketAddress socketAddress, long deadlineNs) throws IOException {
+            ServerAddress address, Access access, InetSocketAddress socketAddress, long deadlineNs, Watch watch)
+            throws IOException {
         Selector selector = null;
         SocketChannel channel = null;
         try {
@@ -113,6 +124,7 @@ public final class NodeConnection implements AutoCloseable {
             channel.connect(socketAddress);
             SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT);
             NodeConnection connection = new NodeConnection(address, access.login(), channel, selector, key);
+            connection.watch(watch);
             while (!channel.finishConnect()) {
                 connection.await(SelectionKey.OP_CONNECT, deadlineNs);
             }
@@ -194,10 +206,10 @@ public final class NodeConnection implements AutoCloseable {
         return status.get("cluster_id");
     }
 
-    /** Sets the time from which the next request is overdue. */
-    public void watch(long overdueNs, OverdueCheck check) {
-        this.overdueNs = overdueNs;
-        overdueCheck = check;
+    /** Sets when the next request is overdue, and what happens then. */
+    public void watch(Watch watch) {
+        this.watch = watch;
+        watchedSinceNs = System.nanoTime();
     }
 
     /** Sends all the bytes, or throws. */
@@ -399,10 +411,11 @@ public final class NodeConnection implements AutoCloseable {
             throw new SocketTimeoutException(
                     operation == SelectionKey.OP_CONNECT ? "can't be reached" : "does not answer");
         }
-        if (overdueCheck != null) {
-            long untilOverdueNs = overdueNs - System.nanoTime();
+        if (watch != null) {
+            long silentSinceNs = Deadlines.later(watchedSinceNs, lastHeardNs) + computedNs;
+            long untilOverdueNs = silentSinceNs + watch.silenceNs() - System.nanoTime();
             if (untilOverdueNs <= 0) {
-                overdueCheck.check(this);
+                watch.check().check(this);
             }
             leftNs = Math.min(leftNs, Math.max(untilOverdueNs, CHECK_INTERVAL_NS));
         }

@@ -8,8 +8,8 @@ import java.util.Arrays;
 public final class Requests {
     private static final byte[] LINE_END = ascii("\r\n"); // first: the others are made with it
 
-    /** A long BLOCK is asked for in slices of this length, so that a dead node is noticed. */
-    public static final long SLICE_MS = 1000;
+    /** A long BLOCK is asked for in slices of this length, so that a silent node is noticed within an election timeout. */
+    public static final long SLICE_MS = 200;
 
     public static final byte[] PING = of("PING");
     public static final byte[] STATUS = of("STATUS");

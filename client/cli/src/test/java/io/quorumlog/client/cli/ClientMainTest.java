@@ -633,7 +633,7 @@ class ClientMainTest {
         });
         assertEquals(1, command("trim", "4"));
         assertTrue(
-                errors().contains("the request may or may not take effect") && !errors().contains("the entry"),
+                errors().contains("the command may or may not take effect") && !errors().contains("the entry"),
                 errors());
     }
 

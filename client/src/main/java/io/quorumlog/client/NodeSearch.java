@@ -1,0 +1,273 @@
+package io.quorumlog.client;
+
+import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.codec.resp.Reply;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the connections for one call's attempts, and takes them back. It works in rounds, each of which tries every address once. One thread
+ * uses it.
+ */
+@NullMarked
+final class NodeSearch {
+    /** A node that has answered within this time gets a change without another handshake. */
+    static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int MOST_DOUBLINGS = 6;
+
+    private final LeaderFinder finder;
+    private final Cluster cluster;
+    private final ConnectionPool pool;
+    private final CallKind kind;
+    private final CallTime time;
+    private long pauseNs = FIRST_PAUSE_NS;
+    private boolean lacksLeader;
+    private int losses;
+
+    // These describe the current round.
+    private final Set<ServerAddress> tried = new HashSet<>();
+    private final Set<ServerAddress> postponed = new HashSet<>();
+    private final SequencedMap<ServerAddress, String> refusals = new LinkedHashMap<>();
+    private boolean isAccepted;
+
+    NodeSearch(final LeaderFinder finder, final ConnectionPool pool, final CallKind kind, final CallTime time) {
+        this.finder = finder;
+        this.pool = pool;
+        this.kind = kind;
+        this.time = time;
+        cluster = finder.cluster();
+        lacksLeader = kind.needsLeader();
+    }
+
+    CallKind kind() {
+        return kind;
+    }
+
+    /**
+     * Returns a connection to the next node that may serve the call.
+     *
+     * @throws UnavailableException if the time is up, or the thread is interrupted
+     * @throws AccessException if the cluster refuses this client
+     */
+    NodeConnection next() {
+        while (true) {
+            final NodeConnection found = nextInRound();
+            if (found != null) {
+                return found;
+            }
+            if (!time.isLeft()) {
+                throw lacksLeader
+                        ? cluster.noLeaderFound()
+                        : new UnavailableException("no node answered" + cluster.because());
+            }
+            LeaderFinder.pause(pauseNs, time.endNs());
+            pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+        }
+    }
+
+    /** Does the same, but returns null at the end of a round. */
+    @Nullable
+    NodeConnection nextInRound() {
+        cluster.survivor().check();
+        for (ServerAddress address = nextAddress(); address != null && time.isLeft(); address = nextAddress()) {
+            tried.add(address);
+            final NodeConnection connection = connectionTo(address);
+            if (connection != null && takeIfSuitable(connection)) {
+                return connection;
+            }
+        }
+        endRound();
+        return null;
+    }
+
+    /** The order is computed for each attempt, because each answer may name the leader or other members. */
+    private @Nullable ServerAddress nextAddress() {
+        return cluster.candidates(kind == CallKind.READ).stream()
+                .filter(address -> !tried.contains(address))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** While passwords are being changed, other nodes may know the new one. So a follower's refusal counts only if none accepts. */
+    private void endRound() {
+        final String refusal = refusals.get(cluster.namedLeader());
+        if (refusal != null) {
+            throw new AccessException(refusal);
+        }
+        if (!isAccepted && !refusals.isEmpty()) {
+            throw new AccessException(refusals.firstEntry().getValue());
+        }
+        tried.clear();
+        postponed.clear();
+        refusals.clear();
+        isAccepted = false;
+    }
+
+    /** Returns an idle connection to the known leader, or null. It opens none. */
+    @Nullable
+    NodeConnection idleLeader() {
+        final ServerAddress leader = cluster.leader();
+        if (leader == null) {
+            return null;
+        }
+        try {
+            final NodeConnection idle = idle(leader);
+            return idle != null && takeIfSuitable(idle) ? idle : null;
+        } catch (InterruptedIOException e) {
+            onFailure(leader, e);
+            return null;
+        }
+    }
+
+    private @Nullable NodeConnection connectionTo(final ServerAddress address) {
+        try {
+            final NodeConnection idle = idle(address);
+            return idle != null ? idle : finder.connect(address, time);
+        } catch (IOException e) {
+            onFailure(address, e);
+            return null;
+        }
+    }
+
+    /** Returns an idle connection that still works, or null. It throws if the node is silent or deposed. */
+    private @Nullable NodeConnection idle(final ServerAddress address) throws InterruptedIOException {
+        final NodeConnection idle = pool.take(address);
+        if (idle == null) {
+            return null;
+        }
+        try {
+            refresh(idle);
+            return idle;
+        } catch (IOException e) {
+            idle.close();
+            pool.drop(address);
+            if (e instanceof InterruptedIOException silence) {
+                throw silence;
+            }
+            return null; // Only the old connections may be broken or logged out.
+        }
+    }
+
+    private void refresh(final NodeConnection idle) throws IOException {
+        if (!cluster.isOfThisCluster(idle.status())) {
+            throw new IOException("may have joined any cluster by now");
+        }
+        final boolean leads = Cluster.leads(idle.status());
+        if (kind.needsLeader() && leads && cluster.leaveIfDeposed(idle.address(), idle.status())) {
+            throw LeaderWatch.deposed();
+        }
+        // On an idle connection to a dead node, the outcome of a change would be needlessly unknown.
+        final boolean isFresh =
+                kind != CallKind.ADMINISTRATION && System.nanoTime() - idle.lastHeardNs() < JUST_HEARD_NS;
+        if ((kind.needsLeader() && !leads) || (!kind.isRepeatSafe() && !isFresh)) {
+            finder.watch().guard(idle, 0);
+            finder.greet(idle, finder.deadlineNs(idle.address(), time));
+        }
+    }
+
+    /** Returns whether the node may serve the call. If not, the connection is given up. */
+    private boolean takeIfSuitable(final NodeConnection connection) {
+        isAccepted = true;
+        return kind.needsLeader() ? takeIfLeader(connection) : kind != CallKind.READ || takeIfReader(connection);
+    }
+
+    private boolean takeIfReader(final NodeConnection connection) {
+        final ServerAddress address = connection.address();
+        if (!cluster.isOfThisCluster(connection.status())) {
+            cluster.onFailure(address, "has no data of this cluster");
+            connection.close();
+            return false;
+        }
+        // Only its answer may have shown that the node is a learner. It gets another turn after the voters.
+        if (cluster.hasBetterThan(address) && postponed.add(address)) {
+            tried.remove(address);
+            pool.giveBack(connection);
+            return false;
+        }
+        return true;
+    }
+
+    private boolean takeIfLeader(final NodeConnection connection) {
+        final ServerAddress address = connection.address();
+        if (!Cluster.leads(connection.status())) {
+            cluster.onFollower(address, connection.status());
+        } else if (!cluster.isOfThisCluster(connection.status())) {
+            // A leader names its cluster only after its first commit.
+            cluster.onFailure(address, "has not committed an entry yet");
+        } else {
+            cluster.leaderIs(address);
+            cluster.onServed(address);
+            return true;
+        }
+        connection.close();
+        return false;
+    }
+
+    /** A handshake, or a request that can be repeated, has failed. */
+    private void onFailure(final ServerAddress address, final IOException e) {
+        LeaderFinder.checkInterrupt();
+        if (e instanceof SocketTimeoutException && !time.isLeft()) {
+            cluster.onCutShort(address, LeaderFinder.inWords(e));
+            return;
+        }
+        cluster.onFailure(address, LeaderFinder.inWords(e));
+        final String refusal = finder.refusal(address, e);
+        if (refusal != null) {
+            refusals.put(address, refusal);
+        }
+    }
+
+    /** Returns how long the node may be silent. That doubles with each lost reply, because a request may need longer than a handshake. */
+    long patienceNs(final NodeConnection connection) {
+        return cluster.patienceNs(connection.address()) << Math.min(losses, MOST_DOUBLINGS);
+    }
+
+    /** Takes back a connection on which all replies have arrived. */
+    void onReplies(final NodeConnection connection, final List<Reply> replies) {
+        final ServerAddress address = connection.address();
+        for (final Reply reply : replies) {
+            if (reply instanceof Reply.Failure failure && Replies.needsAnotherLeader(failure)) {
+                lacksLeader = true;
+                cluster.onRedirect(address, failure);
+                connection.close();
+                pool.drop(address); // Through a load balancer, a new connection may reach another node.
+                return;
+            }
+        }
+        cluster.onServed(address);
+        if (kind == CallKind.READ) {
+            cluster.readerIs(address);
+        }
+        if (replies.stream().anyMatch(Replies::isLoggedOut)) {
+            connection.close();
+        } else {
+            pool.giveBack(connection);
+        }
+    }
+
+    /** Takes back a connection on which a reply was lost. It throws only if the request can be repeated. */
+    void onLoss(final NodeConnection connection, final IOException e) {
+        connection.close();
+        losses++;
+        lacksLeader |= Replies.namesNoLeader(connection.status());
+        if (kind.isRepeatSafe()) {
+            onFailure(connection.address(), e);
+        } else if (!Thread.currentThread().isInterrupted()) {
+            cluster.onFailure(connection.address(), LeaderFinder.inWords(e));
+        }
+    }
+}
