@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -83,7 +84,19 @@ final class LeaderCasesTest {
         }
     }
 
-    static Stream<Named<List<String>>> cases() throws IOException {
+    static Stream<Named<List<String>>> quickCases() throws IOException {
+        return cases().filter(steps -> !isSlow(steps));
+    }
+
+    static Stream<Named<List<String>>> slowCases() throws IOException {
+        return cases().filter(LeaderCasesTest::isSlow);
+    }
+
+    private static boolean isSlow(final Named<List<String>> steps) {
+        return steps.getPayload().stream().anyMatch(step -> step.contains("delay="));
+    }
+
+    private static Stream<Named<List<String>>> cases() throws IOException {
         return Stream.of(Files.readString(Path.of("test-cases/leader.txt")).split("\ncase ", -1))
                 .skip(1)
                 .map(text -> text.strip().lines().toList())
@@ -96,7 +109,14 @@ final class LeaderCasesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("cases")
+    @MethodSource("slowCases")
+    @Tag("slow")
+    void followsWithSlowNodes(final List<String> steps) {
+        follows(steps);
+    }
+
+    @ParameterizedTest
+    @MethodSource("quickCases")
     void follows(final List<String> steps) {
         for (final String step : steps) {
             final String[] sides = step.split(" -> ", 2);
