@@ -98,7 +98,9 @@ final class MachineLog {
         final List<Object> read = waitMs == 0
                 ? List.of("XREAD", "COUNT", READ_COUNT, "STREAMS", stream, id)
                 : List.of("XREAD", "COUNT", READ_COUNT, "BLOCK", waitMs, "STREAMS", stream, id);
-        final List<Reply> replies = link.readAll(List.of(read, require(id), info()));
+        final List<List<Object>> commands = List.of(read, require(id), info());
+        // Only the follower waits. It repeats a failed read itself, after it has recorded the cause for the replica's health.
+        final List<Reply> replies = waitMs == 0 ? link.readAll(commands) : link.pipeline(commands);
         final List<Reply> streams = StreamReplies.list(replies.get(0));
         final boolean hasPosition = exists(id, replies.get(1));
         final Bounds bounds = parseBounds(replies.get(2));
