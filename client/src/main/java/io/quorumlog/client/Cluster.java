@@ -150,7 +150,7 @@ final class Cluster {
                 .thenComparing(address -> isForRead && !members.isVoter(address))
                 .thenComparing(address -> isForRead && !address.equals(reader))
                 .thenComparing(address -> !members.isVerified(address))
-                .thenComparing(history::failureOrder));
+                .thenComparingInt(history::failureOrder));
         return all;
     }
 

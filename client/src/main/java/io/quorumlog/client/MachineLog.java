@@ -99,7 +99,7 @@ final class MachineLog {
                 ? List.of("XREAD", "COUNT", READ_COUNT, "STREAMS", stream, id)
                 : List.of("XREAD", "COUNT", READ_COUNT, "BLOCK", waitMs, "STREAMS", stream, id);
         final List<List<Object>> commands = List.of(read, require(id), info());
-        // Only the follower waits. It repeats a failed read itself, after it has recorded the cause for the replica's health.
+        // Only the follower waits. It repeats a failed read itself, and records the cause for the replica's health.
         final List<Reply> replies = waitMs == 0 ? link.readAll(commands) : link.pipeline(commands);
         final List<Reply> streams = StreamReplies.list(replies.get(0));
         final boolean hasPosition = exists(id, replies.get(1));
