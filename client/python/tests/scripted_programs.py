@@ -51,7 +51,8 @@ grace_period = 600
     link.once("XREADGROUP .*BLOCK", [["mail", [["1-0", ["do", sys.argv[1]]]]]])
     retry = lambda job: fork() if "fork" in sys.argv else RetryPolicy(delay=0, reject_on=[OwnError])
     mail = jobs.queue("mail")
-    worker = jobs.worker(mail, processes=True, grace_period=grace_period, retry=retry, on_result=on_result)
+    options = dict(grace_period=grace_period, max_jobs_per_child=1 if "forked" in sys.argv else None)
+    worker = jobs.worker(mail, processes=True, retry=retry, on_result=on_result, **options)
     worker.run(handle)
 """
 

@@ -206,6 +206,7 @@ class DeathsTest(ChildrenTest):
 
 
 class ReplacementTest(ChildrenTest):
+    @patch("quorumlog._worker.children.pool.can_fork", lambda: False)  # Each child then notes its import.
     def test_a_child_is_replaced_after_its_jobs_and_the_replacement_starts_during_the_last(self) -> None:
         self.start(max_jobs_per_child=2)
         self.finish("nothing")
@@ -227,4 +228,4 @@ class ReplacementTest(ChildrenTest):
                 self.finish(action)
         self.assertEqual(3, len(set(notes("pids"))))
         self.assertLessEqual(set(os.listdir("/proc/self/fd")), files)
-        self.assertEqual([], [pid for pid in notes("imports") if os.path.exists(f"/proc/{pid}")])
+        self.assertEqual([], [pid for pid in notes("imports") + notes("pids") if os.path.exists(f"/proc/{pid}")])

@@ -47,6 +47,20 @@ if __name__ == "__main__":
     django.setup()
 """
 
+CONNECTED = """
+import django
+from django.conf import settings
+from django.db import connection
+
+settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "data"}})
+django.setup()
+connection.ensure_connection()
+
+def handle(job):
+    print(connection.connection, str(os.getpid()) in child_handlers.notes("imports"))
+    connection.ensure_connection()
+"""
+
 
 class DjangoTest(ProgramTest):
     def test_the_handler_of_a_management_command_can_import_models(self) -> None:
@@ -60,6 +74,10 @@ class DjangoTest(ProgramTest):
     def test_a_child_gets_settings_that_have_no_module(self) -> None:
         self.write("app.py", guard=CONFIGURED + GUARD)
         self.assertEqual(("contenttypes\n", ["done"]), (self.output_of("app.py", "nothing"), notes("outcomes")))
+
+    def test_a_fork_does_not_get_the_database_connection_of_the_import(self) -> None:
+        self.write("app.py", guard=CONNECTED + GUARD)
+        self.assertEqual(("None False\n", ["done"]), (self.output_of("app.py", "nothing", "forked"), notes("outcomes")))
 
 
 class Order(BaseModel):

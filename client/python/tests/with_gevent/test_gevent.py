@@ -44,3 +44,8 @@ class GeventTest(ProgramTest):
         program.terminate()
         output = program.communicate(timeout=30)[0]
         self.assertEqual((["closing"], ["postponed"]), (notes("reasons"), notes("outcomes")), output)
+
+    def test_children_are_not_forked(self) -> None:
+        self.write("app.py", prelude=PATCH)
+        self.assertIn("the import leaves the patches of gevent", self.output_of("app.py", "nothing", "forked"))
+        self.assertEqual(["done"], notes("outcomes"))

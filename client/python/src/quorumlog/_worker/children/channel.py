@@ -5,6 +5,8 @@ import select
 import socket
 import struct
 import threading
+import time
+from array import array
 from collections import deque
 from contextlib import suppress
 
@@ -69,6 +71,22 @@ class Channel:
                 return
             self._messages.append(pickle.loads(buffer[_LENGTH.size : end]))
             del buffer[:end]
+
+    def send_descriptors(self, descriptors: list[int]) -> None:
+        """The receiver must have read all earlier messages."""
+        with self._send_lock, suppress(OSError):
+            rights = (socket.SOL_SOCKET, socket.SCM_RIGHTS, array("i", descriptors))
+            self._socket.sendmsg([b"."], [rights], _NO_SIGPIPE)
+
+    def receive_descriptors(self, count: int, timeout: float) -> list[int]:
+        """Returns none after the timeout, for which it also waits at the end of the connection."""
+        if self.is_at_end:
+            time.sleep(timeout)
+        elif self._poll.poll(timeout * 1000):
+            data, descriptors, _, _ = socket.recv_fds(self._socket, 1, count)
+            self.is_at_end = not data
+            return descriptors
+        return []
 
     def stop_sending(self) -> None:
         """It also ends a send that is blocked."""

@@ -4,6 +4,7 @@ import math
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from queue import SimpleQueue
 
 from ..._retry_policy import RetryPolicy
@@ -14,6 +15,7 @@ from ..handler_options import HandlerOptions
 from ..threads import spawn
 from . import log_forwarding
 from .copies import Copy
+from .fork import Fork
 from .messages import (
     Answer,
     Cancel,
@@ -28,7 +30,7 @@ from .messages import (
     Started,
     StartFailure,
 )
-from .process_group import ProcessGroup
+from .process_group import ProcessGroup, start_interpreter
 
 KILL_DELAY = 5  # A child has so many seconds to stop its handler, or to exit.
 
@@ -37,7 +39,11 @@ _SLOW_START = 30
 
 
 class Child:
-    def __init__(self, on_ready: Callable[["Child"], None]) -> None:
+    """The parent treats a template as a child that gets no job."""
+
+    def __init__(self, on_ready: Callable[["Child"], None], template: "Child | None" = None) -> None:
+        self.template = template  # The child is forked from this, or else is a new interpreter.
+        self.obstacle: str | None = None  # Why this template must not fork.
         self.jobs_taken = 0
         self.is_ready = False
         self.has_started_job = False
@@ -65,10 +71,22 @@ class Child:
             raise end
         _adopt(job, end)
 
-    def dismiss(self) -> None:
-        """Lets a child exit that is ready, and has no job."""
+    @property
+    def is_usable_template(self) -> bool:
+        return self.is_ready and self.obstacle is None
+
+    def fork(self, jobs_fd: int, control_fd: int) -> Fork:
+        """Asks this template, which must be ready, for a process."""
+        return Fork(self._group.jobs, jobs_fd, control_fd)
+
+    def retire(self) -> None:
+        """Lets this template exit after its last fork."""
         self._is_dismissed = True
         self._group.jobs.stop_sending()
+
+    def dismiss(self) -> None:
+        """Lets a child exit that is ready, and has no job."""
+        self.retire()
         self.kill_in(KILL_DELAY)
 
     def kill_in(self, delay: float) -> None:
@@ -76,15 +94,16 @@ class Child:
 
     # These run in the child's own thread.
 
-    def supervise(self, setup: Setup) -> None:
+    def supervise(self, setup: Setup, program: str) -> None:
         """Starts the process, and returns once its group has ended."""
         try:
-            self._group = ProcessGroup()
+            self._group = ProcessGroup(self.template.fork if self.template else partial(start_interpreter, program))
         except Exception as error:
             self.failure = error
             return
         try:
-            spawn("child-setup", lambda: self._group.jobs.send(setup))  # A child that is stuck must not block this one.
+            if self.template is None:
+                spawn("child-setup", lambda: self._group.jobs.send(setup))  # A stuck child must not block this thread.
             self._watch()
             self._group.end()
             while (message := self._group.jobs.receive(0)) is not None:
@@ -147,6 +166,7 @@ class Child:
                 with suppress(Exception):  # The log's handlers are the application's code.
                     log_forwarding.emit(message)
             case Ready():
+                self.obstacle = message.obstacle
                 self.is_ready = True
                 self._on_ready(self)
             case StartFailure():

@@ -32,3 +32,12 @@ def set_up(parents_settings: Copy | None) -> None:
     if not settings.configured and _VARIABLE not in os.environ:
         settings.configure(**parents_settings.load())
     import_module("django").setup()
+
+
+def close_connections() -> None:
+    """Django connects again on the next query. A connection within a transaction stays open."""
+    registry = sys.modules.get("django.apps")
+    if registry is not None and registry.apps.ready:
+        for connection in import_module("django.db").connections.all():
+            if not connection.in_atomic_block:
+                connection.close()

@@ -1,10 +1,15 @@
 """Ends a child without the interpreter's usual exit."""
 
+import atexit
+import gc
 import os
 import sys
+import threading
 import traceback
+import weakref
+from collections.abc import Callable
 from contextlib import suppress
-from typing import NoReturn
+from typing import Any, NoReturn
 
 
 def flush_output() -> None:
@@ -20,3 +25,55 @@ def exit_at_once(error: BaseException | None) -> NoReturn:
         with suppress(Exception):
             traceback.print_exception(error)
     os._exit(0 if error is None else 1)
+
+
+class QuickExit:
+    """Does for a fork what the usual exit does, except freeing the application's objects.
+
+    Freeing them would copy most of the template's memory, and cost several times as much as the fork.
+    """
+
+    def __init__(self) -> None:
+        """This runs in the template. From then on, garbage collections leave the import's objects alone."""
+        self._flush_c_files = _c_flusher()
+        self._imported = _finalizable_objects()
+        gc.freeze()
+
+    def run(self) -> NoReturn:
+        for step in (vars(threading)["_shutdown"], atexit._run_exitfuncs, self._finalize, self._flush_c_files):
+            with suppress(BaseException):
+                step()
+        os._exit(0)
+
+    def _finalize(self) -> None:
+        """The built-in files stay open, because another object, such as an archive, may still write to one."""
+        objects = [reference() for reference in (*_finalizable_objects(), *self._imported)]
+        files = [each for each in objects if type(each).__module__ == "_io"]
+        others = [each for each in objects if type(each).__module__ != "_io"]
+        for values, method in ((files, "flush"), (others, "__del__"), (files, "flush")):
+            for value in values:
+                with suppress(Exception):
+                    getattr(value, method)()
+
+
+def _finalizable_objects() -> list[weakref.ref[Any]]:
+    """It skips frozen objects. Its references are weak, so that they delay no finalizer."""
+    objects = gc.get_objects()
+    kinds = {id(type(value)): type(value) for value in objects}  # A metaclass may make its classes unhashable.
+    finalizable = {key for key, kind in kinds.items() if any("__del__" in vars(base) for base in kind.__mro__)}
+    found = []
+    for value in objects:
+        if id(type(value)) in finalizable:
+            with suppress(TypeError):
+                found.append(weakref.ref(value))
+    return found
+
+
+def _c_flusher() -> Callable[[], object]:
+    """Returns a function that writes what C code has buffered."""
+    try:
+        import ctypes
+    except ImportError:
+        return lambda: None
+    flush = ctypes.CDLL(None).fflush
+    return lambda: flush(None)

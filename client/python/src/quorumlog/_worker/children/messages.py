@@ -62,7 +62,7 @@ class Answer(NamedTuple):
 
 
 class Ready(NamedTuple):
-    pass
+    obstacle: str | None = None  # Why a template must not fork.
 
 
 class StartFailure(NamedTuple):
@@ -107,3 +107,14 @@ class Ended(NamedTuple):
     stored_result: bytes | int | None
     result: Copy | None
     progress: Copy | None
+
+
+# From a template and its fork, on the channel that the parent has passed with its request for that fork.
+
+
+class Forked(NamedTuple):
+    pid: int
+
+
+class Exited(NamedTuple):
+    status: int  # It is negative for a signal.

@@ -1,10 +1,12 @@
 """Keeps a child ready for each of a worker's slots, and passes jobs to them."""
 
+import logging
 import sys
 import threading
 import time
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 
 from ..._values.errors import JobsError, Postpone
 from ..._values.job import Handler, Job
@@ -17,6 +19,7 @@ from ..threads import spawn
 from ..worker_options import ChildLoader, WorkerOptions
 from .child import KILL_DELAY, Child
 from .django_setup import django_settings
+from .fork import can_fork
 from .log_forwarding import logger_states
 from .main_module import locate_main
 from .messages import Setup
@@ -63,6 +66,8 @@ class ChildPool:
         self._lasting: set[Child] = set()  # These have yet to take their last job, and may still be starting.
         self._idle: deque[Child] = deque()
         self._busy: set[Child] = set()
+        self._should_fork = self._max_jobs is not None and can_fork()
+        self._template: Child | None = None
         self._has_started = False
         self._is_closed = False
         self._start_failure: BaseException | None = None
@@ -116,24 +121,28 @@ class ChildPool:
         self._ledger.resize(min(self._size, len(self._idle) + len(self._busy)))
 
     def _refill(self) -> None:
-        while len(self._lasting) < self._size and not self._is_closed and not self._is_closing():
-            self._add(Child(self._on_ready), self._pause)
+        if self._is_closed or self._is_closing():
+            return
+        if self._should_fork and self._template is None:
+            self._template = self._add(Child(self._on_template_ready), "template")
+        while len(self._lasting) < self._size and (self._template is None or self._template.is_usable_template):
+            self._lasting.add(self._add(Child(self._on_ready, self._template), "main"))
 
-    def _add(self, child: Child, pause: float) -> None:
-        spawn("child", lambda: self._supervise(child, pause))
+    def _add(self, child: Child, program: str) -> Child:
+        spawn("child", partial(self._supervise, child, program, self._pause))
         self._all.add(child)
-        self._lasting.add(child)
+        return child
 
     def _wait_for_closing(self, most: float) -> bool:
         with self._changed:
             return self._changed.wait_for(lambda: self._is_closed, most)
 
-    def _supervise(self, child: Child, pause: float) -> None:
+    def _supervise(self, child: Child, program: str, pause: float) -> None:
         is_needed = not self._wait_for_closing(pause)
         started = time.monotonic()
         try:
             if is_needed:
-                child.supervise(self._setup)
+                child.supervise(self._setup, program)
         finally:
             self._on_ended(child, pause if time.monotonic() - started < _LONGEST_PAUSE else 0)
 
@@ -144,13 +153,32 @@ class ChildPool:
             self._resize()
             self._changed.notify_all()
 
-    def _on_ended(self, child: Child, earlier_pause: float) -> None:
-        failure = child.failure
+    def _on_template_ready(self, template: Child) -> None:
         with self._changed:
+            if template.obstacle is not None:
+                self._should_fork, self._template = False, None
+                template.dismiss()
+            self._refill()
+        if template.obstacle is not None:
+            level = logging.WARNING if self._max_jobs == 1 else logging.INFO
+            log.log(level, "each child process imports the application instead of forking: %s", template.obstacle)
+
+    def _retire_template(self) -> None:
+        if self._template is not None and self._template.is_ready:
+            self._template.retire()
+        self._template = None
+
+    def _on_ended(self, child: Child, earlier_pause: float) -> None:
+        with self._changed:
+            # Once the pool is closed, its template refuses to fork.
+            failure = None if self._is_closed and not child.is_ready else child.failure
             self._all.discard(child)
             self._lasting.discard(child)
             if child in self._idle:
                 self._idle.remove(child)
+            # A new import may repair what has kept a fork from starting.
+            if child is self._template or (child.template is self._template and not child.is_ready):
+                self._retire_template()
             self._resize()
             self._changed.notify_all()
             if not self._has_started:
@@ -174,6 +202,7 @@ class ChildPool:
                 child.kill_in(kill_delay if child.is_ready else 0)
             while self._idle:
                 self._idle.popleft().dismiss()
+            self._retire_template()
             self._changed.notify_all()
 
     def join(self, most: float) -> None:

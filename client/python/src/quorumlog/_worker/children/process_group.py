@@ -5,42 +5,52 @@ import signal
 import socket
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
 from .channel import Channel
+from .fork import Fork
 from .lifeline import Lifeline
 from .orphans import all_pids
 from .signals import CLOSING_SIGNALS, INTERRUPT
 
-_PROGRAM = (
-    "import sys; _, jobs, control, *sys.path[:] = sys.argv; "
-    f"from {__package__}.main import main; main(int(jobs), int(control))"
-)
+_PROGRAM = "import sys; _, jobs, control, *sys.path[:] = sys.argv; from {} import main; main(int(jobs), int(control))"
+
+# It starts a process that leads a new session, and passes it the descriptors of its two channels.
+Launcher = Callable[[int, int], "subprocess.Popen[bytes] | Fork"]
+
+
+def start_interpreter(module: str, jobs_fd: int, control_fd: int) -> subprocess.Popen[bytes]:
+    """Runs the function `main` of a module in this package."""
+    flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
+    program = _PROGRAM.format(f"{__package__}.{module}")
+    with _closing_signals_blocked():
+        return subprocess.Popen(
+            [sys.executable, *flags, "-c", program, str(jobs_fd), str(control_fd), *map(str, sys.path)],
+            stdin=subprocess.DEVNULL,
+            pass_fds=(jobs_fd, control_fd),
+            start_new_session=True,
+        )
 
 
 class ProcessGroup:
-    def __init__(self) -> None:
+    def __init__(self, launch: Launcher) -> None:
         self._has_ended = False
-        with ExitStack() as resources, ExitStack() as childs_ends, _closing_signals_blocked():
+        with ExitStack() as resources, ExitStack() as childs_ends:
             self.jobs, jobs_fd = _open_channel(resources, childs_ends)
             self.control, control_fd = _open_channel(resources, childs_ends)
-            flags = subprocess._args_from_interpreter_flags()  # type: ignore[attr-defined]
-            self._process = subprocess.Popen(
-                [sys.executable, *flags, "-c", _PROGRAM, str(jobs_fd), str(control_fd), *map(str, sys.path)],
-                stdin=subprocess.DEVNULL,
-                pass_fds=(jobs_fd, control_fd),
-                start_new_session=True,
-            )
+            self._process = launch(jobs_fd, control_fd)
             self.pid = self._process.pid
             resources.callback(self.end)
             resources.callback(Lifeline(self.pid).close)
             self._resources = resources.pop_all()
 
     def has_exited(self, timeout: float = 0) -> bool:
-        with suppress(subprocess.TimeoutExpired):
+        try:
             self._process.wait(timeout)
-        return self._process.returncode is not None
+        except subprocess.TimeoutExpired:
+            return False
+        return True
 
     def has_subprocesses(self) -> bool:
         """It assumes so on a system that can't list them."""
@@ -69,6 +79,8 @@ class ProcessGroup:
 
     def describe_exit(self) -> str:
         status = self._process.returncode
+        if status is None:
+            return "has died, and its template process could not report the status"
         if status >= 0:
             return f"has exited with status {status}"
         try:

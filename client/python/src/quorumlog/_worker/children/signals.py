@@ -24,6 +24,12 @@ def _ignore(number: int, frame: object) -> None:
     """Unlike SIG_IGN, this is not inherited by the programs that a handler starts."""
 
 
+def ignore_closing_signals() -> None:
+    for number in CLOSING_SIGNALS:
+        signal.signal(number, _ignore)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, CLOSING_SIGNALS)
+
+
 def _raise_outside_logging(error: Canceled, frame: FrameType | None) -> None:
     """A log's handler would swallow the error, so within one, it is raised when that handler returns."""
     while frame is not None and frame.f_code is not logging.Handler.handle.__code__:
@@ -49,10 +55,9 @@ class Signals:
 
     def install(self) -> None:
         """It also undoes what an import or the previous job has changed."""
-        for number in CLOSING_SIGNALS:
-            signal.signal(number, _ignore)
+        ignore_closing_signals()
         signal.signal(INTERRUPT, self._on_interrupt)
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, [*CLOSING_SIGNALS, INTERRUPT])
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, [INTERRUPT])
 
     def call_interruptibly(self, job: ChildJob, action: Callable[[], None]) -> None:
         """The signal raises at most once, and only within this call.
