@@ -46,6 +46,30 @@ def uses_the_import(job):
     archive.write(job.text("word"))
 """
 
+BACKGROUND = """
+import contextlib
+
+@contextlib.contextmanager
+def transaction():
+    try:
+        yield
+    finally:
+        note("rollbacks")
+
+def read_forever(pipe, started):
+    with transaction():
+        started.set()
+        pipe.read()
+
+def leaves_a_reader(job):
+    global unflushed
+    started = threading.Event()
+    threading.Thread(target=read_forever, args=[open(os.pipe()[0], "rb"), started], daemon=True).start()
+    started.wait()
+    unflushed = path("log").open("a")
+    unflushed.write("written")
+"""
+
 
 class ForksTest(ChildrenTest):
     def start(self, handler: Callable[[Job], object] = handle, **options: Any) -> Worker:
@@ -79,6 +103,14 @@ class ForksTest(ChildrenTest):
         self.assertEqual((["one", "two", "three"], "three"), (notes("rotated") + notes("log"), notes("log")[-1]))
         self.assertEqual(b"onetwothree", gzip.decompress(path("archive").read_bytes()))
         self.assertLessEqual(set(notes("pids")), set(notes("exits")))
+
+    @patch("quorumlog._worker.children.child.KILL_DELAY", 600)
+    def test_the_exit_of_a_fork_leaves_its_daemon_threads_alone(self) -> None:
+        note("prelude", BACKGROUND)
+        self.start()
+        self.finish("leaves_a_reader")
+        until(lambda: not is_alive(notes("pids")[0]))
+        self.assertEqual((["written"], []), (notes("log"), notes("rollbacks")))
 
     def test_each_child_imports_for_itself_if_the_import_leaves_something_to_share(self) -> None:
         for statement, obstacle in OBSTACLES.items():

@@ -39,5 +39,5 @@ def close_connections() -> None:
     registry = sys.modules.get("django.apps")
     if registry is not None and registry.apps.ready:
         for connection in import_module("django.db").connections.all():
-            if not connection.in_atomic_block:
+            if connection.autocommit:
                 connection.close()

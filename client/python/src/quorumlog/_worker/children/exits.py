@@ -40,20 +40,27 @@ class QuickExit:
         gc.freeze()
 
     def run(self) -> NoReturn:
-        for step in (vars(threading)["_shutdown"], atexit._run_exitfuncs, self._finalize, self._flush_c_files):
+        for step in (vars(threading)["_shutdown"], atexit._run_exitfuncs):
             with suppress(BaseException):
                 step()
+        # The built-in files stay open, because another object, such as an archive, may still write to one.
+        objects: list[Any] = [reference() for reference in (*_finalizable_objects(), *self._imported)]
+        files = [each for each in objects if type(each).__module__ == "_io"]
+        _flush(files)
+        for each in objects:
+            if type(each).__module__ not in ("_io", "builtins"):  # A daemon thread may still use a generator.
+                with suppress(Exception):
+                    each.__del__()
+        _flush(files)
+        self._flush_c_files()
         os._exit(0)
 
-    def _finalize(self) -> None:
-        """The built-in files stay open, because another object, such as an archive, may still write to one."""
-        objects = [reference() for reference in (*_finalizable_objects(), *self._imported)]
-        files = [each for each in objects if type(each).__module__ == "_io"]
-        others = [each for each in objects if type(each).__module__ != "_io"]
-        for values, method in ((files, "flush"), (others, "__del__"), (files, "flush")):
-            for value in values:
-                with suppress(Exception):
-                    getattr(value, method)()
+
+def _flush(files: list[Any]) -> None:
+    for file in files:
+        with suppress(Exception):
+            if file.writable():  # A daemon thread that waits for input holds the lock of its file.
+                file.flush()
 
 
 def _finalizable_objects() -> list[weakref.ref[Any]]:
