@@ -206,7 +206,6 @@ class DeathsTest(ChildrenTest):
 
 
 class ReplacementTest(ChildrenTest):
-    @patch("quorumlog._worker.children.pool.can_fork", lambda: False)  # Each child then notes its import.
     def test_a_child_is_replaced_after_its_jobs_and_the_replacement_starts_during_the_last(self) -> None:
         self.start(max_jobs_per_child=2)
         self.finish("nothing")

@@ -1,4 +1,4 @@
-"""With `max_jobs_per_child`, children are forks of a template, unless its import leaves something to share."""
+"""With `max_jobs_per_child=1`, children are forks of a template, unless its import leaves something to share."""
 
 import gzip
 import logging

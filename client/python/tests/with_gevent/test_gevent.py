@@ -45,7 +45,12 @@ class GeventTest(ProgramTest):
         output = program.communicate(timeout=30)[0]
         self.assertEqual((["closing"], ["postponed"]), (notes("reasons"), notes("outcomes")), output)
 
-    def test_children_are_not_forked(self) -> None:
+    def test_children_are_forked_if_only_the_parent_is_patched(self) -> None:
+        self.write("app.py", prelude=f"{GUARD}\n    {PATCH}")  # The same happens in gunicorn's gevent workers.
+        self.assertEqual(("", ["done"]), (self.output_of("app.py", "nothing", "forked"), notes("outcomes")))
+        self.assertNotIn(notes("pids")[0], notes("imports"))
+
+    def test_patched_children_are_not_forked(self) -> None:
         self.write("app.py", prelude=PATCH)
         self.assertIn("the import leaves the patches of gevent", self.output_of("app.py", "nothing", "forked"))
         self.assertEqual(["done"], notes("outcomes"))

@@ -1,6 +1,5 @@
 """Keeps a child ready for each of a worker's slots, and passes jobs to them."""
 
-import logging
 import sys
 import threading
 import time
@@ -66,7 +65,7 @@ class ChildPool:
         self._lasting: set[Child] = set()  # These have yet to take their last job, and may still be starting.
         self._idle: deque[Child] = deque()
         self._busy: set[Child] = set()
-        self._should_fork = self._max_jobs is not None and can_fork()
+        self._should_fork = self._max_jobs == 1 and can_fork()
         self._template: Child | None = None
         self._has_started = False
         self._is_closed = False
@@ -160,8 +159,7 @@ class ChildPool:
                 template.dismiss()
             self._refill()
         if template.obstacle is not None:
-            level = logging.WARNING if self._max_jobs == 1 else logging.INFO
-            log.log(level, "each child process imports the application instead of forking: %s", template.obstacle)
+            log.warning("each job needs a new import, because forking is unsafe: %s", template.obstacle)
 
     def _retire_template(self) -> None:
         if self._template is not None and self._template.is_ready:
@@ -176,8 +174,9 @@ class ChildPool:
             self._lasting.discard(child)
             if child in self._idle:
                 self._idle.remove(child)
+            is_template = child is self._template
             # A new import may repair what has kept a fork from starting.
-            if child is self._template or (child.template is self._template and not child.is_ready):
+            if is_template or (child.template is self._template and not child.is_ready):
                 self._retire_template()
             self._resize()
             self._changed.notify_all()
@@ -190,7 +189,7 @@ class ChildPool:
                 self.problem = _cannot_start(failure)
             self._refill()
         if failure is not None and child.is_ready:
-            log.warning("an idle child process is replaced: %s", failure)
+            log.warning("%s process is replaced: %s", "the template" if is_template else "an idle child", failure)
         elif failure is not None:
             log.error("%s; its slot takes no job until a child has started", _cannot_start(failure), exc_info=failure)
 
