@@ -25,6 +25,8 @@ OBSTACLES = {
     "import fcntl; kept = path('data').open('a'); fcntl.flock(kept, fcntl.LOCK_SH)": "a lock on ",
     "kept = multiprocessing.get_context('fork').Lock()": "the shared memory ",
     "import tempfile; kept = tempfile.TemporaryDirectory(dir=path(''))": "the temporary path ",
+    "import tempfile; os.close(tempfile.mkstemp(dir=path(''))[0])": "the temporary path ",
+    "os.makedirs(path(f'scratch-{os.getpid()}'))": "scratch-",
     "import random; kept = random.Random()": "a random generator of the class random.Random",
     "start_subprocess()": "a subprocess",
     "signal.signal(signal.SIGCHLD, signal.SIG_IGN)": "SIGCHLD ignored",
@@ -166,7 +168,8 @@ class ForksTest(ChildrenTest):
                 self.assertIn("its template process could not report the status", self.finish("exits"))
 
     def test_a_fork_that_cannot_start_gets_a_new_template(self) -> None:
-        note("prelude", "path('logs').mkdir(exist_ok=True); kept = path('logs/log').open('a')")
+        path("logs").mkdir()
+        note("prelude", "kept = path('logs/log').open('a') if path('logs').exists() else None")
         self.start()
         path("logs").rename(path("old logs"))
         for _ in range(2):

@@ -30,19 +30,27 @@ class Inheritance:
 
     @contextmanager
     def watching_import(self) -> Iterator[None]:
-        """It wraps `sys.audit`, because an audit hook can't be removed, and would slow down every handler."""
-        audit = sys.audit
+        """Notes the temporary files and the new directories, which are meant for one process.
 
-        def note_temporary_path(event: str, /, *arguments: Any) -> None:
-            if event in ("tempfile.mkdtemp", "tempfile.mkstemp"):
+        The parent's own import has created any lasting directory. An audit hook would slow down every handler, because
+        it can't be removed.
+        """
+        audit, mkdir = sys.audit, os.mkdir
+
+        def note_temporary_file(event: str, /, *arguments: Any) -> None:
+            if event == "tempfile.mkstemp":
                 self._temporary_paths.append(arguments[0])
             audit(event, *arguments)
 
-        sys.audit = note_temporary_path
+        def note_directory(path: Any, *arguments: Any, **options: Any) -> None:
+            mkdir(path, *arguments, **options)
+            self._temporary_paths.append(path)
+
+        sys.audit, os.mkdir = note_temporary_file, note_directory
         try:
             yield
         finally:
-            sys.audit = audit
+            sys.audit, os.mkdir = audit, mkdir
 
     def prepare(self) -> None:
         """Closes the connections that reopen by themselves. It raises Unforkable if anything else is in the way."""
