@@ -41,7 +41,7 @@ class QuorumLogClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final FakeNode a = new FakeNode();
-    private final FakeNode b = a.peer();
+    private final FakeNode b = a.peer().follows(a);
     private final List<AutoCloseable> opened = new ArrayList<>(List.of(a, b));
 
     @AfterEach
@@ -101,7 +101,6 @@ class QuorumLogClientTest {
 
     @Test
     void appendFollowsNotLeaderWhenTheLeaderChanges() {
-        b.follows(a);
         QuorumLogClient client = client();
         client.append(bytes("x"));
 
@@ -127,7 +126,6 @@ class QuorumLogClientTest {
 
     @Test
     void appendRepeatsWhatTheLeaderRefusedForNoLeader() {
-        b.follows(a);
         int[] refusals = {0};
         a.script((words, session) -> {
             boolean refuse = words.get(0).equals("APPEND") && refusals[0]++ < 3;
@@ -224,7 +222,6 @@ class QuorumLogClientTest {
 
     @Test
     void appendIsUncertainAndNotRepeatedWhenTheConnectionBreaksBehindIt() {
-        b.follows(a);
         a.script((words, session) -> {
             boolean append = words.get(0).equals("APPEND");
             if (append) {
@@ -256,7 +253,6 @@ class QuorumLogClientTest {
 
     @Test
     void appendIsUncertainWhenNoReplyComesInTime() {
-        b.follows(a);
         a.script((words, session) -> words.get(0).equals("APPEND"));
         QuorumLogClient client = client(Duration.ofMillis(700), a.address());
 
@@ -301,7 +297,6 @@ class QuorumLogClientTest {
 
     @Test
     void pipelineTellsWhichAppendsWereAnswered() {
-        b.follows(a);
         a.script((words, session) -> {
             if (words.contains("p50")) {
                 a.log().add("p50");
@@ -347,7 +342,6 @@ class QuorumLogClientTest {
 
     @Test
     void appendAfterAPauseGoesToTheNewLeaderWhenTheOldOneVanishedWithoutAWord() throws Exception {
-        b.follows(a);
         QuorumLogClient client = client(Duration.ofSeconds(5), a.address(), b.address());
         client.append(bytes("x"));
 
@@ -364,7 +358,6 @@ class QuorumLogClientTest {
     @Test
     @Tag("slow")
     void appendsBehindASilentOneGoToTheNewLeader() throws Exception {
-        b.follows(a);
         QuorumLogClient client = client(Duration.ofSeconds(5), a.address(), b.address());
         client.append(bytes("x"));
         a.fallSilent();
@@ -389,7 +382,6 @@ class QuorumLogClientTest {
 
     @Test
     void pipelinedAppendsKeepTheirOrderAcrossAChangeOfLeader() {
-        b.follows(a);
         QuorumLogClient client = client();
         List<String> expected = new ArrayList<>();
         List<CompletableFuture<Long>> appends = new ArrayList<>();
@@ -410,8 +402,8 @@ class QuorumLogClientTest {
 
     @Test
     void appendIsNotOvertakenWhileTheOldLeaderMayStillRefuseIt() throws Exception {
-        b.follows(a);
-        QuorumLogClient client = client(Duration.ofSeconds(5), a.address(), b.address());
+        // Only the refusal names b, so that no overdue reply causes a connection to it.
+        QuorumLogClient client = client(Duration.ofSeconds(5), a.address());
         client.append(bytes("p0"));
         CountDownLatch go = new CountDownLatch(1);
         a.script((words, session) -> {
@@ -429,7 +421,7 @@ class QuorumLogClientTest {
         appends.add(client.appendAsync(bytes("p1")));
         appends.add(client.appendAsync(bytes("p2")));
         await().pollInterval(10, TimeUnit.MILLISECONDS)
-                .until(() -> b.connections() == 1); // p1 has been refused, p2 not yet
+                .until(() -> b.connections() >= 1); // p1 has been refused, p2 not yet
         appends.add(client.appendAsync(bytes("p3")));
         await().during(100, TimeUnit.MILLISECONDS) // the cycle that sees p3 is over then
                 .atMost(2, TimeUnit.SECONDS)
@@ -646,7 +638,6 @@ class QuorumLogClientTest {
 
     @Test
     void questionsAreAnswered() {
-        b.follows(a);
         QuorumLogClient client = client();
         client.append(bytes("x"));
 
@@ -663,7 +654,6 @@ class QuorumLogClientTest {
 
     @Test
     void trimmedEntriesAreAnExceptionAndZeroIsTheFirstThereIs() {
-        b.follows(a);
         QuorumLogClient client = client();
         for (String payload : List.of("a", "b", "c")) {
             client.append(bytes(payload));
@@ -720,7 +710,6 @@ class QuorumLogClientTest {
 
     @Test
     void lastFollowsNotLeaderAndIsRepeatedWhenTheConnectionBreaks() {
-        b.follows(a);
         QuorumLogClient client = client();
         client.append(bytes("x"));
         assertEquals(1, client.last());
