@@ -132,6 +132,7 @@ final class LeaderCasesTest {
     private void create(final List<ServerAddress> given) {
         cluster = new Cluster(given, MeantCluster.Switch.WHEN_ALL_THAT_ANSWER_AGREE);
         finder = new LeaderFinder(cluster, Access.ANONYMOUS);
+        finder.watch().close();
     }
 
     private boolean isDeposed() {
@@ -163,6 +164,9 @@ final class LeaderCasesTest {
             return namesOf(List.of(connection.address()));
         } catch (AccessException e) {
             return "refused";
+        } finally {
+            // A slow handshake starts the watch, which must not see the changes of later steps.
+            await().pollInSameThread().pollDelay(Duration.ZERO).atMost(PATIENCE).until(finder.watch()::isIdle);
         }
     }
 
