@@ -150,6 +150,9 @@ final class Cluster {
                 .thenComparing(address -> isForRead && !members.isVoter(address))
                 .thenComparing(address -> isForRead && !address.equals(reader))
                 .thenComparing(address -> !members.isVerified(address))
+                // The patience has grown at silent addresses, which thus come after a node that has only lacked a
+                // leader.
+                .thenComparingLong(address -> history.hasFailed(address) ? history.patienceNs(address) : 0)
                 .thenComparingInt(history::failureOrder));
         return all;
     }

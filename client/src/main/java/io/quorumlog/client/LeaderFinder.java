@@ -2,7 +2,6 @@ package io.quorumlog.client;
 
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.CallTime;
-import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.RefusedException;
 import io.quorumlog.client.internal.ServerAddress;
@@ -44,8 +43,8 @@ final class LeaderFinder {
     }
 
     /** Connects for a search, which leaves a silent address as soon as a node at another one leads. */
-    NodeConnection connect(final ServerAddress address, final CallTime time) throws IOException {
-        return connect(address, deadlineNs(address, time), watch.ofHandshake());
+    NodeConnection connectInSearch(final ServerAddress address, final long deadlineNs) throws IOException {
+        return connect(address, deadlineNs, watch.ofHandshake());
     }
 
     /**
@@ -88,11 +87,6 @@ final class LeaderFinder {
     void greet(final NodeConnection connection, final long deadlineNs) throws IOException {
         connection.greet(deadlineNs);
         cluster.learn(connection.address(), connection.status());
-    }
-
-    /** Returns when a handshake that starts now times out. */
-    long deadlineNs(final ServerAddress address, final CallTime time) {
-        return Deadlines.earlier(System.nanoTime() + cluster.patienceNs(address), time.endNs());
     }
 
     /**

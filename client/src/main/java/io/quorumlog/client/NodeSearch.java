@@ -1,6 +1,7 @@
 package io.quorumlog.client;
 
 import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
@@ -34,6 +35,7 @@ final class NodeSearch {
     private final ConnectionPool pool;
     private final CallKind kind;
     private final CallTime time;
+    private final long halfTimeNs;
     private long pauseNs = FIRST_PAUSE_NS;
     private boolean lacksLeader;
     private int losses;
@@ -49,6 +51,7 @@ final class NodeSearch {
         this.pool = pool;
         this.kind = kind;
         this.time = time;
+        halfTimeNs = (time.endNs() - System.nanoTime()) / 2;
         cluster = finder.cluster();
         lacksLeader = kind.needsLeader();
     }
@@ -136,7 +139,7 @@ final class NodeSearch {
     private @Nullable NodeConnection connectionTo(final ServerAddress address) {
         try {
             final NodeConnection idle = idle(address);
-            return idle != null ? idle : finder.connect(address, time);
+            return idle != null ? idle : finder.connectInSearch(address, handshakeDeadlineNs(address));
         } catch (IOException e) {
             onFailure(address, e);
             return null;
@@ -175,7 +178,7 @@ final class NodeSearch {
                 kind != CallKind.ADMINISTRATION && System.nanoTime() - idle.lastHeardNs() < JUST_HEARD_NS;
         if ((kind.needsLeader() && !leads) || (!kind.isRepeatSafe() && !isFresh)) {
             finder.watch().guard(idle, 0);
-            finder.greet(idle, finder.deadlineNs(idle.address(), time));
+            finder.greet(idle, handshakeDeadlineNs(idle.address()));
         }
     }
 
@@ -233,7 +236,17 @@ final class NodeSearch {
 
     /** Returns how long the node may be silent. That doubles with each lost reply, because a request may need longer than a handshake. */
     long patienceNs(final NodeConnection connection) {
-        return cluster.patienceNs(connection.address()) << Math.min(losses, MOST_DOUBLINGS);
+        return patienceNs(connection.address()) << Math.min(losses, MOST_DOUBLINGS);
+    }
+
+    /** If any node may serve the call, a silent one must leave time for the others, however far its patience has grown. */
+    private long patienceNs(final ServerAddress address) {
+        final long patienceNs = cluster.patienceNs(address);
+        return kind.needsLeader() ? patienceNs : Math.clamp(halfTimeNs, AddressHistory.USUAL_PATIENCE_NS, patienceNs);
+    }
+
+    private long handshakeDeadlineNs(final ServerAddress address) {
+        return Deadlines.earlier(System.nanoTime() + patienceNs(address), time.endNs());
     }
 
     /** Takes back a connection on which all replies have arrived. */

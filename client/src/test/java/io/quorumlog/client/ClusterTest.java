@@ -54,6 +54,19 @@ final class ClusterTest {
         assertEquals(": b:1 x", cluster.because());
     }
 
+    /** Otherwise a stale read in an outage would spend all its time on one silent node. */
+    @Test
+    void failedNodeThatAnswersComesBeforeSilentOnes() {
+        for (final ServerAddress silent : List.of(A, B)) {
+            cluster.onHandshake(silent, cluster.patienceNs(silent), false);
+            cluster.onFailure(silent, "does not answer");
+        }
+        cluster.onFailure(C, "reports no leader");
+
+        assertEquals(List.of(C, A, B), cluster.candidates(true));
+        assertEquals(List.of(C, A, B), cluster.candidates(false));
+    }
+
     /** Otherwise slow followers would use up the time of every search. */
     @Test
     void namedLeaderIsTriedNextEvenIfItHasFailed() {

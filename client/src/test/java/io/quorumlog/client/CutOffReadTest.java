@@ -124,6 +124,21 @@ final class CutOffReadTest extends WriterFixture {
     }
 
     @Test
+    void followerServesReadsWhileOnlyTheClientCannotReachTheLeader() {
+        a.log().add("x");
+        a.fallSilent();
+        final QuorumLogClient client = build(builder().timeout(Duration.ofSeconds(2)));
+        // Failed searches for the leader leave this state.
+        final ServerAddress leader = ServerAddress.parse(a.address());
+        client.cluster().onHandshake(leader, PATIENCE.toNanos(), false);
+        client.cluster().leaderIs(leader);
+
+        await().atMost(PATIENCE)
+                .ignoreException(UnavailableException.class)
+                .until(() -> client.read(1, 1).size() == 1);
+    }
+
+    @Test
     void lastNodeOfAnOutageServesStaleReads() {
         lone.knowsNoLeader().log().add("x");
         a.fallSilent();
