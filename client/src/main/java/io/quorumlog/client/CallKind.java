@@ -13,13 +13,15 @@ enum CallKind {
     LEADER_QUERY,
     /** A change that only the leader makes. */
     CHANGE,
+    /** A request for the leader whose caller repeats it if the reply is lost. */
+    ATTEMPT,
     /** A transfer or a membership change. The leader may work on it in silence, and answer after another node has taken over. */
     ADMINISTRATION,
     /** A change of the node that gets it. */
     NODE_CHANGE;
 
     boolean needsLeader() {
-        return this == LEADER_QUERY || this == CHANGE || this == ADMINISTRATION;
+        return this == LEADER_QUERY || this == CHANGE || this == ATTEMPT || this == ADMINISTRATION;
     }
 
     boolean isRepeatSafe() {

@@ -7,6 +7,7 @@ import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,9 @@ final class Cluster {
 
     private int newestLeaderId;
     private @Nullable Claim lastClaim;
+
+    /** The term that each node has reported last, by its ID, because a load balancer's address leads to any node. */
+    private final Map<Integer, Long> reportedTerms = new HashMap<>();
 
     /** The time of the first failure since a leader has answered. */
     private @Nullable Long failingSinceNs;
@@ -110,6 +114,7 @@ final class Cluster {
             failingSinceNs = null;
         }
         final long term = StatusText.number(status, "term");
+        reportedTerms.put(nodeId(status), term);
         final int leaderId = (int) StatusText.number(status, "leader_id");
         // A leader is believed even in a lower term, because a restore takes the term back.
         if (leaderId != 0 && (term > newestTerm || leads(status))) {
@@ -260,6 +265,11 @@ final class Cluster {
             leaderIs(members.addressOf(newestLeaderId));
         }
         return true;
+    }
+
+    /** Returns whether the node with this earlier STATUS has reported the newest leader's term, and so is neither silent nor cut off. */
+    synchronized boolean hasReportedNewestTerm(final Map<String, String> status) {
+        return reportedTerms.getOrDefault(nodeId(status), 0L) >= newestTerm;
     }
 
     /** Returns whether a node at another address has said since that time that it leads. That node is then tried first. */

@@ -74,7 +74,7 @@ public final class JobConnections implements AutoCloseable {
     private List<Reply> send(
             final List<byte[][]> commands, final CallTime searchTime, final Supplier<CallTime> replyTime) {
         final List<byte[]> frames = commands.stream().map(Requests::of).toList();
-        final NodeSearch search = new NodeSearch(finder, pool, CallKind.CHANGE, searchTime);
+        final NodeSearch search = new NodeSearch(finder, pool, CallKind.ATTEMPT, searchTime);
         final NodeConnection connection = leader(search, searchTime);
         return calls.exchange(search, connection, frames, BlockTime.ns(commands.get(0)), replyTime.get());
     }
@@ -82,7 +82,7 @@ public final class JobConnections implements AutoCloseable {
     /** Finds the leader for the next request. It throws like {@link #send}. */
     void awaitLeader() {
         final CallTime time = callTime.begin(0);
-        pool.giveBack(leader(new NodeSearch(finder, pool, CallKind.CHANGE, time), time));
+        pool.giveBack(leader(new NodeSearch(finder, pool, CallKind.ATTEMPT, time), time));
     }
 
     private NodeConnection leader(final NodeSearch search, final CallTime time) {

@@ -7,7 +7,9 @@ import java.io.InterruptedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the other members for the leader while a reply or a handshake is overdue, once for all calls. Each address has its own thread, because it may be
@@ -19,6 +21,9 @@ final class LeaderWatch {
 
     /** A blocking request is overdue this long after its BLOCK time. */
     private static final long AFTER_BLOCK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A former leader has this long to report its successor's term. */
+    private static final long LAST_CHANCE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long INTERVAL_MS = 25;
 
@@ -59,11 +64,31 @@ final class LeaderWatch {
 
     /** Makes the next request fail once it is overdue, and another node leads in a higher term. */
     void guard(final NodeConnection connection, final long blockNs) {
-        connection.watch(new NodeConnection.Watch(Math.max(OVERDUE_NS, blockNs + AFTER_BLOCK_NS), overdue -> {
+        guard(connection, blockNs, overdue -> {
             if (isDeposed(overdue)) {
                 throw deposed();
             }
-        }));
+        });
+    }
+
+    /** Does the same for a change that cannot be repeated. It waits for a former leader that is still in touch, as after a transfer. */
+    void guardChange(final NodeConnection connection, final long blockNs) {
+        final AtomicReference<@Nullable Long> deposedNs = new AtomicReference<>();
+        guard(connection, blockNs, overdue -> {
+            need(overdue.address());
+            if (!isDeposed(overdue) || cluster.hasReportedNewestTerm(overdue.status())) {
+                return;
+            }
+            final Long sinceNs = deposedNs.compareAndExchange(null, System.nanoTime());
+            if (sinceNs != null && System.nanoTime() - sinceNs >= LAST_CHANCE_NS) {
+                throw deposed();
+            }
+        });
+    }
+
+    private static void guard(
+            final NodeConnection connection, final long blockNs, final NodeConnection.OverdueCheck check) {
+        connection.watch(new NodeConnection.Watch(Math.max(OVERDUE_NS, blockNs + AFTER_BLOCK_NS), check));
     }
 
     /** Makes a handshake that starts now fail once it is overdue, and another node says that it leads. */

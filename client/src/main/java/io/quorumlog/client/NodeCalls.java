@@ -164,7 +164,11 @@ final class NodeCalls implements AutoCloseable {
             silenceNs = TimeUnit.MILLISECONDS.toNanos(SILENT_TIMEOUTS * timeoutMs);
             time.onMoved(System.nanoTime() + silenceNs);
         }
-        finder.watch().guard(connection, silenceNs);
+        if (kind == CallKind.CHANGE || kind == CallKind.ADMINISTRATION) {
+            finder.watch().guardChange(connection, silenceNs);
+        } else {
+            finder.watch().guard(connection, silenceNs);
+        }
     }
 
     /** A READ that is cut short returns the entries that have arrived. */

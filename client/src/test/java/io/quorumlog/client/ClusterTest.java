@@ -127,6 +127,20 @@ final class ClusterTest {
     }
 
     @Test
+    void formerLeaderIsInTouchOnlyWhileItReportsTheNewestTerm() throws IOException {
+        final Map<String, String> former = status("node_id:1 role:leader term:1 leader_id:1");
+        cluster.learn(A, former);
+        cluster.learn(A, status("node_id:2 role:leader term:2 leader_id:2")); // This is a load balancer.
+        assertFalse(cluster.hasReportedNewestTerm(former), "it is silent or cut off");
+
+        cluster.learn(A, status("node_id:1 role:follower term:2 leader_id:0"));
+        assertTrue(cluster.hasReportedNewestTerm(former));
+
+        cluster.learn(C, status("node_id:3 role:leader term:3 leader_id:3"));
+        assertFalse(cluster.hasReportedNewestTerm(former));
+    }
+
+    @Test
     void slowFollowerIsNotLeftForALeaderThatIsOutOfReach() throws IOException {
         cluster.learn(C, status("node_id:3 role:follower term:2 leader_id:2"));
 

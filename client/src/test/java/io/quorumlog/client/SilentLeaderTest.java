@@ -11,6 +11,7 @@ import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +108,26 @@ final class SilentLeaderTest extends WriterFixture {
         });
 
         client.transfer(2);
+    }
+
+    @Test
+    void changeWaitsForAFormerLeaderThatIsStillInTouch() {
+        final QuorumLogClient client = client();
+        a.script((words, session) -> {
+            if (!words.contains("TRIM")) {
+                return false;
+            }
+            // The client learns this first, so that a stall can only hide a fault.
+            a.follows(b).withStatus("term:2", "leader_id:0");
+            client.cluster()
+                    .learn(ServerAddress.parse(a.address()), Map.of("cluster_id", "c", "node_id", "1", "term", "2"));
+            electB();
+            Thread.sleep(Duration.ofNanos(3 * LeaderWatch.OVERDUE_NS));
+            session.reply(":7\r\n");
+            return true;
+        });
+
+        assertEquals(7, client.trim(1));
     }
 
     @Test
