@@ -1,6 +1,7 @@
 package io.quorumlog.table;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.raft.Invariant;
 import org.agrona.DirectBuffer;
@@ -15,9 +16,15 @@ final class Page {
     /** At least four of the largest rows fit, so that either half of a split page has room for another one. */
     static final int BYTES = 4096;
 
+    private static final int OFFSET_BITS = Integer.numberOfTrailingZeros(BYTES);
     private static final int OFFSET_MASK = BYTES - 1;
     private static final int TAG_MASK = 0xFFFF & ~OFFSET_MASK;
-    private static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
+    static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
+
+    /** A word holds four slots. Multiplying by this repeats a number in each of them. */
+    private static final long EACH_SLOT = 0x0001_0001_0001_0001L;
+
+    private static final int SLOTS_PER_WORD = Long.BYTES / Short.BYTES;
 
     private static final int ROWS_START_OFFSET = Short.BYTES;
     private static final int SLOTS_OFFSET = 2 * Short.BYTES;
@@ -94,16 +101,18 @@ final class Page {
         final int from = base + row + ROW_HEADER_LENGTH;
         final int ownLength = shortAt(row);
         final int common = Math.min(ownLength, length);
-        for (int done = 0; done < common; done += Long.BYTES) {
-            // The last step overlaps the one before it, so that it is a whole word too.
-            final int at = Math.max(0, Math.min(done, common - Long.BYTES));
-            final long own = prefix(buffer, from + at, common);
-            final long other = prefix(key, at, common);
+        final int last = Math.max(0, common - Long.BYTES);
+        for (int at = 0; at < last; at += Long.BYTES) {
+            final long own = buffer.getLong(from + at, BIG_ENDIAN);
+            final long other = key.getLong(at, BIG_ENDIAN);
             if (own != other) {
                 return Long.compareUnsigned(own, other);
             }
         }
-        return ownLength - length;
+        // The last step overlaps the one before it, so that it is a whole word too.
+        final long own = prefix(buffer, from + last, common);
+        final long other = prefix(key, last, common);
+        return own != other ? Long.compareUnsigned(own, other) : ownLength - length;
     }
 
     private static int tag(final UnsafeBuffer key, final int offset, final int length) {
@@ -164,14 +173,22 @@ final class Page {
         move(slotOffset(slot + 1), slotOffset(slot), (count - slot) * Short.BYTES);
         if (row > rowsStart) {
             move(rowsStart, rowsStart + length, row - rowsStart);
-            for (int i = 0; i < count; i++) {
-                final int other = shortAt(slotOffset(i));
-                final int ifMoved = ((other & OFFSET_MASK) - row) >> 31; // A branch would be unpredictable.
-                putShort(slotOffset(i), other + (length & ifMoved));
-            }
+            raiseOffsetsBelow(row, length, count);
         }
         putShort(ROWS_START_OFFSET, rowsStart + length);
         putShort(0, count);
+    }
+
+    /** Changes four slots at a time. The last word may reach into the free space, which the removed row has made large enough. */
+    private void raiseOffsetsBelow(final int row, final int distance, final int count) {
+        final long limits = (BYTES + row - 1) * EACH_SLOT;
+        for (int slot = 0; slot < count; slot += SLOTS_PER_WORD) {
+            final long slots = buffer.getLong(base + slotOffset(slot), LITTLE_ENDIAN);
+            final long offsets = slots & (OFFSET_MASK * EACH_SLOT);
+            // Only an offset below the row leaves a difference of at least BYTES.
+            final long areBelow = ((limits - offsets) >>> OFFSET_BITS) & EACH_SLOT;
+            buffer.putLong(base + slotOffset(slot), slots + areBelow * distance, LITTLE_ENDIAN);
+        }
     }
 
     /** Moves the rows from a slot on to the end of another page. */
@@ -242,10 +259,10 @@ final class Page {
     }
 
     private int shortAt(final int offset) {
-        return buffer.getShort(base + offset);
+        return buffer.getShort(base + offset, LITTLE_ENDIAN);
     }
 
     private void putShort(final int offset, final int value) {
-        buffer.putShort(base + offset, (short) value);
+        buffer.putShort(base + offset, (short) value, LITTLE_ENDIAN);
     }
 }

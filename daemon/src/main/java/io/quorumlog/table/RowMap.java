@@ -57,7 +57,7 @@ public final class RowMap {
     private final Row found = new Row();
     private final Row ahead = new Row();
     /**
-     * Where a key was last found, by a hash of its prefix. This spares every member two binary searches per append. A hint
+     * Where a key or a similar one was last looked for. This spares every member two binary searches per append. A hint
      * is verified before it is used, so moving a row need not update it.
      */
     private int[] hints = {};
@@ -76,6 +76,9 @@ public final class RowMap {
 
     /** Where the last search has ended. It is verified before it is used. */
     private int lastPage;
+
+    /** The slot of {@link #lastPage} for the key that {@link #find} has just missed. It is negative if that is unknown. */
+    private int insertionSlot;
 
     RowMap(final NativeMemory memory) {
         this(memory::allocate);
@@ -101,22 +104,46 @@ public final class RowMap {
 
     /** Moves {@code row} to the row with this key. Returns false if there is none. */
     public boolean find(final DirectBuffer source, final int offset, final int length, final Row row) {
+        insertionSlot = -1;
         if (pages.isEmpty()) {
             return false;
         }
         setKey(source, offset, length);
-        final int hint = (int) ((keyPrefix * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - HINT_BITS));
+        final int hint = hintOfKey();
         int page = hints[hint] >>> SLOT_BITS;
         int slot = hints[hint] & ((1 << SLOT_BITS) - 1);
         if (!isKeyAt(page, slot)) {
+            lastPage = startsWithPrefix(page) ? page : lastPage;
             page = pageOfKey();
-            slot = page(page).find(key, keyLength);
-            if (slot < 0) {
-                return false;
+            slot = slotOfKey(page);
+            if (slot >= 0 || insertionSlot >= 0) {
+                hints[hint] = page << SLOT_BITS | Math.max(slot, insertionSlot);
             }
-            hints[hint] = page << SLOT_BITS | slot;
         }
-        return moveTo(page, slot, row);
+        return slot >= 0 && moveTo(page, slot, row);
+    }
+
+    /** The keys of a group's rows have their first two words in common, and those of nearby messages also the third. */
+    private int hintOfKey() {
+        final long third = keyLength < 3 * Long.BYTES ? 0 : key.getLong(2 * Long.BYTES);
+        return (int) (((keyPrefix * Page.MIXER + third) * Page.MIXER) >>> (Long.SIZE - HINT_BITS));
+    }
+
+    private boolean startsWithPrefix(final int page) {
+        return page < pages.size() && prefixes.getLong(page) == keyPrefix;
+    }
+
+    /**
+     * Returns a negative number if the key is absent. Rows with a common prefix, such as a queue's, come and go quickly and stay
+     * in the CPU's cache. For them, a binary search is the faster one, and it also shows where to insert.
+     */
+    private int slotOfKey(final int page) {
+        if (!startsWithPrefix(page)) {
+            return page(page).find(key, keyLength);
+        }
+        final int slot = page(page).search(key, keyLength);
+        insertionSlot = -slot - 1;
+        return slot;
     }
 
     private boolean isKeyAt(final int page, final int slot) {
@@ -209,8 +236,7 @@ public final class RowMap {
     /** A search must read each page that it visits among those with the key's prefix. Such keys often follow each other closely. */
     private boolean isOnPage(final int page) {
         return page > 0
-                && page < pages.size()
-                && prefixes.getLong(page) == keyPrefix
+                && startsWithPrefix(page)
                 && page(page).compare(0, key, keyLength) <= 0
                 && (page + 1 == pages.size()
                         || prefixes.getLong(page + 1) != keyPrefix
@@ -291,6 +317,7 @@ public final class RowMap {
         return true;
     }
 
+    /** Must follow a {@link #find} of the same key. */
     private void insert(final DirectBuffer source, final int offset, final int length, final int valueLength) {
         if (pages.isEmpty()) {
             pages.addInt(pool.take(view));
@@ -299,14 +326,15 @@ public final class RowMap {
         }
         final int rowBytes = Page.ROW_OVERHEAD + length + valueLength;
         setKey(source, offset, length);
-        int number = pageOfKey();
+        int number = insertionSlot < 0 ? pageOfKey() : lastPage;
         final boolean isSplit = !page(number).hasRoom(rowBytes);
         if (isSplit) {
             split(number, view.middleSlot());
             number += secondView.compare(0, key, length) < 0 ? 1 : 0;
         }
         final Page page = page(number);
-        page.insert(-page.search(key, length) - 1, source, offset, length, valueLength);
+        final int slot = insertionSlot < 0 || isSplit ? -page.search(key, length) - 1 : insertionSlot;
+        page.insert(slot, source, offset, length, valueLength);
         prefixes.setLong(number, page.firstPrefix());
         countsByType[Byte.toUnsignedInt(key.getByte(0))]++;
         addBytes(rowBytes);

@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RowMapTest {
     private static final int ROWS = 500;
 
+    /** Most keys share a prefix that is longer than the one in the page directory, and some are as long as those of a group. */
+    private static final List<String> STARTS = List.of("", "same prefix", "same prefix of a group");
+
     private final NativeMemory memory = new NativeMemory(bytes -> {});
     private final RowMap rows = new RowMap(memory);
     private final TreeMap<String, String> model = new TreeMap<>();
@@ -138,8 +141,7 @@ class RowMapTest {
     }
 
     private void change(final SplittableRandom random, final int largePercent, final boolean deletes) {
-        // Half of the keys share a prefix that is longer than the one in the page directory.
-        final String any = (random.nextBoolean() ? "same prefix" : "") + text(random, 1 + random.nextInt(6));
+        final String any = STARTS.get(random.nextInt(STARTS.size())) + text(random, 1 + random.nextInt(6));
         final String near = model.ceilingKey(any);
         final String key = near != null && (deletes || random.nextInt(4) == 0) ? near : any;
         final String old = model.get(key);
