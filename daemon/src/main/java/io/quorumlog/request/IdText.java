@@ -6,18 +6,17 @@ import org.agrona.MutableDirectBuffer;
 
 /** Writes a message's ID as a bulk string. Does not allocate. */
 final class IdText {
-    private static final int MAX_BULK_LENGTH = ReplyWriter.bulkLength(2 * 20 + 1);
+    static final int MAX_BULK_LENGTH = ReplyWriter.bulkLength(2 * 20 + 1);
 
     private IdText() {}
 
-    public static void write(final ReplyOutput output, final long ms, final long sequence) {
-        final MutableDirectBuffer buffer = output.claim(MAX_BULK_LENGTH);
-        final int start = output.claimedOffset();
+    /** Returns how many bytes it has written. */
+    static int write(final MutableDirectBuffer buffer, final int start, final long ms, final long sequence) {
         int at = start + ReplyWriter.bulkHeader(buffer, start, digits(ms) + 1 + digits(sequence));
         at = put(buffer, at, ms);
         buffer.putByte(at, (byte) '-');
         at = put(buffer, at + 1, sequence);
-        output.commit(at + ReplyWriter.crLf(buffer, at) - start);
+        return at + ReplyWriter.crLf(buffer, at) - start;
     }
 
     private static int digits(final long unsigned) {

@@ -161,7 +161,16 @@ public final class Replies {
     }
 
     public void id(final long ms, final long sequence) {
-        IdText.write(output, ms, sequence);
+        final var buffer = output.claim(IdText.MAX_BULK_LENGTH);
+        output.commit(IdText.write(buffer, output.claimedOffset(), ms, sequence));
+    }
+
+    /** Begins a message, which is an array of {@code count} elements that starts with the ID. */
+    public void messageHead(final int count, final StreamId id) {
+        final var buffer = output.claim(MAX_HEADER_LENGTH + IdText.MAX_BULK_LENGTH);
+        final int start = output.claimedOffset();
+        final int header = ReplyWriter.arrayHeader(buffer, start, count);
+        output.commit(header + IdText.write(buffer, start + header, id.ms(), id.sequence()));
     }
 
     public void id(final StreamId id) {

@@ -34,6 +34,11 @@ final class ClosedFiles implements AutoCloseable {
 
     private UnsafeBuffer found = joined.buffer;
 
+    /** The record whose checked header is in {@link #found}, and its offset there. A sequential reader needs each header three times. */
+    private long foundRecord = RecordStream.NONE;
+
+    private int foundAt;
+
     ClosedFiles(final Path directory, final int cacheBytes) {
         files = new OpenFiles(directory);
         cache = new ReadCache(cacheBytes, files, reads, threads);
@@ -44,7 +49,7 @@ final class ClosedFiles implements AutoCloseable {
     void wrap(final long position, final long end, final UnsafeBuffer view) {
         final int length = lengthAt(header(position, end));
         if (length <= MAX_PAGED_BYTES) {
-            final int at = require(position, 0, length, end);
+            final int at = remember(position, require(position, 0, length, end));
             view.wrap(found, at, length);
         } else {
             view.wrap(large.get(position, length), 0, length);
@@ -81,6 +86,16 @@ final class ClosedFiles implements AutoCloseable {
 
     /** Checks the record's two lengths, and returns where it starts in {@link #found}. */
     private int header(final long position, final long end) {
+        return position == foundRecord ? foundAt : remember(position, readHeader(position, end));
+    }
+
+    private int remember(final long record, final int at) {
+        foundRecord = record;
+        foundAt = at;
+        return at;
+    }
+
+    private int readHeader(final long position, final long end) {
         if (RecordStream.offset(position) < StoreFormat.FIRST_RECORD) {
             throw noRecord(position);
         }
@@ -107,6 +122,7 @@ final class ClosedFiles implements AutoCloseable {
 
     /** Sets {@link #found}, and returns the offset there. */
     private int locate(final long position, final int length, final long end) {
+        foundRecord = RecordStream.NONE;
         if (length <= restOfPage(position)) {
             found = cache.memory();
             return cache.locate(position, length, end);
@@ -138,6 +154,7 @@ final class ClosedFiles implements AutoCloseable {
 
     /** Caches the end of a file that is being closed, unless the page cache serves it. Followers and consumers are about to read it. */
     void keepEnd(final int file, final WriteBuffer records) {
+        foundRecord = RecordStream.NONE;
         if (files.get(file).readCached(records.stored() - 1, joined.buffer, 1) > 0) {
             return;
         }

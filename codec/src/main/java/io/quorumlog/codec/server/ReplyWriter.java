@@ -1,6 +1,7 @@
 package io.quorumlog.codec.server;
 
 import static io.quorumlog.codec.server.RespLimits.MAX_ERROR_BYTES;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.nio.charset.StandardCharsets;
 import org.agrona.AsciiEncoding;
@@ -19,6 +20,8 @@ public final class ReplyWriter {
 
     /** Most bytes that {@link #nullArray}, {@link #nullBulk} and {@link #nothing} write. */
     public static final int NULL_LENGTH = 5;
+
+    private static final short CR_LF = '\r' | '\n' << Byte.SIZE;
 
     private ReplyWriter() {}
 
@@ -135,14 +138,17 @@ public final class ReplyWriter {
 
     /** What ends every line, and the bytes of a bulk string. */
     public static int crLf(MutableDirectBuffer buffer, int offset) {
-        buffer.putByte(offset, (byte) '\r');
-        buffer.putByte(offset + 1, (byte) '\n');
+        buffer.putShort(offset, CR_LF, LITTLE_ENDIAN);
         return 2;
     }
 
     private static int header(MutableDirectBuffer buffer, int offset, char type, int number) {
         if (number < 0) {
             throw new IllegalArgumentException("length or count " + number);
+        }
+        if (number < 10) { // Each message of a reply has such a header, which takes only one write.
+            buffer.putInt(offset, type | ('0' + number) << Byte.SIZE | CR_LF << Short.SIZE, LITTLE_ENDIAN);
+            return Integer.BYTES;
         }
         buffer.putByte(offset, (byte) type);
         int length = 1 + buffer.putNaturalIntAscii(offset + 1, number);

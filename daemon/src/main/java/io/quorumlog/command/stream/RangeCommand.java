@@ -41,6 +41,7 @@ public final class RangeCommand implements Handler {
         if (count <= 0) {
             return result.reply(Replies::nullArray);
         }
+        streams.reader().expectRandomSearches();
         final MessageRange range = new MessageRange(streams.snapshot(), from, to, count, isReversed);
         return result.plan(range.addTo(call.newPlan()));
     }

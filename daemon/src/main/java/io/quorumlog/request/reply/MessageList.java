@@ -51,8 +51,7 @@ public final class MessageList implements ReplyPlan.Part {
             if (isLive) {
                 open = MessageRange.single(snapshot, id.copy(), history.size() > 0 ? 4 : 2);
             } else {
-                connection.replies().arrayHeader(2);
-                connection.replies().id(id.ms(), id.sequence());
+                connection.replies().messageHead(2, id);
                 connection.replies().nullArray();
             }
         }

@@ -159,8 +159,7 @@ public final class MessageRange implements ReplyPlan.Part {
         openEnd = message.to();
         nextRank += isReversed ? -1 : 1;
         left--;
-        connection.replies().arrayHeader(elements);
-        connection.replies().id(id.ms(), id.sequence());
+        connection.replies().messageHead(elements, id);
         writeFields(entry, true, connection);
     }
 
