@@ -58,10 +58,9 @@ final class GroupClient implements AutoCloseable {
     }
 
     /** The same, each with one of this many keys in the field {@code k}. */
-    byte[] addRequest(final int messages, final int keys) {
+    byte[] addRequest(final int messages, final int keys, final Random random) {
         final ByteArrayOutputStream requests = new ByteArrayOutputStream();
-        new Random(1)
-                .ints(messages, 0, keys)
+        random.ints(messages, 0, keys)
                 .forEach(key -> requests.writeBytes(
                         Requests.of("XADD", stream, "*", "k", "key-" + key, "p", StreamLoad.PAYLOAD)));
         return requests.toByteArray();

@@ -9,12 +9,14 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * A producer and four consumers of one group. The producer waits for the replies to each pipeline. A consumer reads up to
@@ -26,13 +28,17 @@ final class GroupFlow implements Series.Workload, AutoCloseable {
     private static final int BLOCK_MS = 2000;
     private static final long POLL_MS = 100;
 
+    /** A single pipeline that is repeated would lack a third of the keys, and have a few of them five times as often as the mean. */
+    private static final int DISTINCT_PIPELINES = 64;
+
     private final GroupClient producer;
     private final int pipeline;
-    private final byte[] request;
+    private final List<byte[]> requests;
     private final List<ProcessHandle> processes;
     private final ExecutorService consumers = Executors.newFixedThreadPool(CONSUMERS);
     private final BlockingQueue<List<Reply.Bulk>> batches = new LinkedBlockingQueue<>();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
+    private int sentPipelines;
 
     GroupFlow(final Contender.Target target, final int pipeline) throws IOException {
         this(target, "flow:" + pipeline, pipeline, 0);
@@ -46,7 +52,12 @@ final class GroupFlow implements Series.Workload, AutoCloseable {
         final InetSocketAddress address = target.address();
 
         producer = new GroupClient(address, stream);
-        request = keys == 0 ? producer.addRequest(pipeline) : producer.addRequest(pipeline, keys);
+        final Random random = new Random(1);
+        requests = keys == 0
+                ? List.of(producer.addRequest(pipeline))
+                : Stream.generate(() -> producer.addRequest(pipeline, keys, random))
+                        .limit(DISTINCT_PIPELINES)
+                        .toList();
         producer.call(GroupClient.createRequest(stream));
         for (int i = 0; i < CONSUMERS; i++) {
             final String name = "consumer-" + i;
@@ -80,7 +91,7 @@ final class GroupFlow implements Series.Workload, AutoCloseable {
         final Sample sample = Sample.time(processes, () -> {
             final long startNs = System.nanoTime();
             do {
-                producer.send(request);
+                producer.send(requests.get(sentPipelines++ % requests.size()));
                 for (int i = 0; i < pipeline; i++) {
                     added.add(producer.receive());
                 }
