@@ -18,8 +18,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Like a SCAN, it may miss a record that is added, moved or deleted between two slices.
  */
 public final class GroupFailures {
-    /** About a millisecond of work. */
-    private static final int STEPS_PER_SLICE = 8 * 1024;
+    /** About a millisecond of work, and five before the JVM has compiled it. */
+    private static final int STEPS_PER_SLICE = 2 * 1024;
 
     private final long stream;
     private final long group;
