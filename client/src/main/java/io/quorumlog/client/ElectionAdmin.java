@@ -73,10 +73,7 @@ public final class ElectionAdmin {
                 return Optional.empty();
             }
             final long endNs = link.deadlineNs();
-            ReplyError error;
-            do {
-                error = streams.evict(status.token(), holder, endNs);
-            } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
+            final ReplyError error = StreamLink.repeat(() -> streams.evict(status.token(), holder, endNs), endNs);
             // If the grant is gone, so is this holder's lease. A repeat therefore never evicts its successor.
             if (!streams.isFenced(status.token(), error)) {
                 check(error, "eviction");
@@ -98,10 +95,7 @@ public final class ElectionAdmin {
             final ElectionStreams streams = new ElectionStreams(link, name);
             final Status status = awaitExpiry(streams, name, onWait);
             final long endNs = link.deadlineNs();
-            ReplyError error;
-            do {
-                error = streams.delete(status.last(), endNs);
-            } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
+            final ReplyError error = StreamLink.repeat(() -> streams.delete(status.last(), endNs), endNs);
             if (!error.isConflict()) {
                 check(error, "deletion");
             } else if (streams.status().exists()) {

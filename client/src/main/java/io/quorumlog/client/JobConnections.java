@@ -102,7 +102,7 @@ public final class JobConnections implements AutoCloseable {
         }
         try {
             final NodeConnection found = cluster.leader() == null ? searchIfUnknown(search, time) : null;
-            return found != null ? found : search.next();
+            return found != null ? found : search.connect();
         } finally {
             openings.release();
         }
@@ -115,7 +115,7 @@ public final class JobConnections implements AutoCloseable {
             throw cluster.noLeaderFound();
         }
         try {
-            return cluster.leader() == null ? search.next() : null;
+            return cluster.leader() == null ? search.connect() : null;
         } finally {
             searching.unlock();
         }

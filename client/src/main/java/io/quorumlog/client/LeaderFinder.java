@@ -37,9 +37,9 @@ final class LeaderFinder {
         return watch;
     }
 
-    /** Returns a new connection to the leader. It throws like {@link NodeSearch#next}. */
+    /** Returns a new connection to the leader. It throws like {@link NodeSearch#serve}. */
     NodeConnection connectToLeader(final CallTime time) {
-        return new NodeSearch(this, ConnectionPool.NONE, CallKind.CHANGE, time).next();
+        return new NodeSearch(this, ConnectionPool.NONE, CallKind.CHANGE, time).connect();
     }
 
     /** Connects for a search, which leaves a silent address as soon as a node at another one leads. */

@@ -2,6 +2,8 @@ package io.quorumlog.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.Retries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -154,11 +157,12 @@ public final class Lease {
     }
 
     private void send(final StreamId id, final List<List<Object>> commands, final long endNs) {
-        ReplyError error;
-        do {
+        final Supplier<ReplyError> whileHeld = () -> {
             checkNotLost();
-            error = attempt(id, commands, endNs);
-        } while (error.isTransient() && !error.isUncertain() && StreamLink.pauseBeforeRetry(endNs));
+            return attempt(id, commands, endNs);
+        };
+        final ReplyError error =
+                Retries.BRISK.run(CallTime.until(endNs), whileHeld, last -> last.isTransient() && !last.isUncertain());
         if (error.isUncertain()) {
             resolve(id, commands, error, endNs);
         } else if (error.exists()) {
@@ -170,12 +174,11 @@ public final class Lease {
     /** Returns if a write whose reply was lost has happened. It throws an {@link UncertainException} unless it can prove the opposite. */
     private void resolve(
             final StreamId id, final List<List<Object>> commands, final ReplyError lost, final long endNs) {
-        ReplyError error = lost;
+        final ReplyError error;
         StreamId lastWrite = null;
         try {
-            while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs)) {
-                error = attempt(id, commands, endNs);
-            }
+            error = Retries.BRISK.resume(
+                    lost, CallTime.until(endNs), () -> attempt(id, commands, endNs), ReplyError::isTransient);
             if (!error.exists()) {
                 return;
             }

@@ -200,10 +200,7 @@ final class LeaseHolder {
 
     private void release() {
         final long endNs = link.deadlineNs();
-        ReplyError error;
-        do {
-            error = streams.release(self, lease.token(), endNs);
-        } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
+        final ReplyError error = StreamLink.repeat(() -> streams.release(self, lease.token(), endNs), endNs);
         if (error.exists()) {
             StreamLink.LOG.log(WARNING, "can't release " + lease + ", so it must expire: " + error.text());
         }

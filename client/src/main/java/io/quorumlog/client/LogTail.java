@@ -520,7 +520,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     /** Tries each node once. If none can serve the tail, it pauses and throws. */
     private NodeConnection toAnyNode() throws IOException {
         CallTime unlimited = CallTime.until(System.nanoTime() + Deadlines.NEVER_NS);
-        NodeConnection found = new NodeSearch(finder, ConnectionPool.NONE, CallKind.READ, unlimited).nextInRound();
+        NodeConnection found =
+                new NodeSearch(finder, ConnectionPool.NONE, CallKind.READ, unlimited).serveInOneRound(any -> any);
         if (found == null) {
             LeaderFinder.pause(PAUSE_NS, unlimited.endNs());
             throw new IOException("no node is left to try");

@@ -55,10 +55,7 @@ final class MachineLog {
         final List<Object> add = new ArrayList<>(List.of("XADD", stream, "IFLAST", StreamId.NONE, "*"));
         add.addAll(MachineMessage.START);
         final long endNs = link.deadlineNs();
-        ReplyError error;
-        do {
-            error = link.transaction(List.of(own(), add), endNs);
-        } while (error.isTransient() && StreamLink.pauseBeforeRetry(endNs));
+        final ReplyError error = StreamLink.repeat(() -> link.transaction(List.of(own(), add), endNs), endNs);
         if (!error.isConflict()) {
             error.check();
         }

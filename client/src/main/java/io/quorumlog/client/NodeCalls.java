@@ -108,15 +108,15 @@ final class NodeCalls implements AutoCloseable {
             final Predicate<List<Reply>> isRefused) {
         final CallTime time = callTime.begin(blockNs);
         final NodeSearch search = new NodeSearch(finder, pool, kind, time);
-        while (true) {
-            final NodeConnection connection = search.next();
+        return search.serve(connection -> {
             final long endNs = time.endNs();
             final List<Reply> replies = exchange(search, connection, frames, blockNs, time);
             if (kind.isRepeatSafe() ? replies.stream().noneMatch(NodeCalls::isUnserved) : !isRefused.test(replies)) {
                 return replies;
             }
             time.setBack(endNs); // A failed attempt is no progress, or an idle timeout would never end in an outage.
-        }
+            return null;
+        });
     }
 
     private static boolean isUnserved(final Reply reply) {

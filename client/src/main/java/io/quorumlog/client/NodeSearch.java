@@ -3,6 +3,7 @@ package io.quorumlog.client;
 import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Retries;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -11,9 +12,11 @@ import java.net.SocketTimeoutException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +29,6 @@ final class NodeSearch {
     /** A node that has answered within this time gets a change without another handshake. */
     static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MOST_DOUBLINGS = 6;
 
     private final LeaderFinder finder;
@@ -36,7 +37,6 @@ final class NodeSearch {
     private final CallKind kind;
     private final CallTime time;
     private final long halfTimeNs;
-    private long pauseNs = FIRST_PAUSE_NS;
     private boolean lacksLeader;
     private int losses;
 
@@ -60,37 +60,35 @@ final class NodeSearch {
         return kind;
     }
 
+    /** Returns a connection to a node that may serve the call. It throws like {@link #serve}. */
+    NodeConnection connect() {
+        return serve(connection -> connection);
+    }
+
     /**
-     * Returns a connection to the next node that may serve the call.
+     * Makes an attempt at each node that may serve the call, until one has a result.
      *
+     * @param attempt returns null if it has failed, and a repeat is safe
      * @throws UnavailableException if the time is up, or the thread is interrupted
      * @throws AccessException if the cluster refuses this client
      */
-    NodeConnection next() {
-        while (true) {
-            final NodeConnection found = nextInRound();
-            if (found != null) {
-                return found;
-            }
-            if (!time.isLeft()) {
-                throw lacksLeader
-                        ? cluster.noLeaderFound()
-                        : new UnavailableException("no node answered" + cluster.because());
-            }
-            LeaderFinder.pause(pauseNs, time.endNs());
-            pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+    <T> T serve(final Function<NodeConnection, @Nullable T> attempt) {
+        final T result = Retries.BRISK.<@Nullable T>run(time, () -> serveInOneRound(attempt), Objects::isNull);
+        if (result != null) {
+            return result;
         }
+        LeaderFinder.checkInterrupt();
+        throw lacksLeader ? cluster.noLeaderFound() : new UnavailableException("no node answered" + cluster.because());
     }
 
     /** Does the same, but returns null at the end of a round. */
-    @Nullable
-    NodeConnection nextInRound() {
-        cluster.survivor().check();
+    <T> @Nullable T serveInOneRound(final Function<NodeConnection, @Nullable T> attempt) {
         for (ServerAddress address = nextAddress(); address != null && time.isLeft(); address = nextAddress()) {
             tried.add(address);
             final NodeConnection connection = connectionTo(address);
-            if (connection != null && takeIfSuitable(connection)) {
-                return connection;
+            final T result = connection != null && takeIfSuitable(connection) ? attempt.apply(connection) : null;
+            if (result != null) {
+                return result;
             }
         }
         endRound();
@@ -99,6 +97,7 @@ final class NodeSearch {
 
     /** The order is computed for each attempt, because each answer may name the leader or other members. */
     private @Nullable ServerAddress nextAddress() {
+        cluster.survivor().check();
         return cluster.candidates(kind == CallKind.READ).stream()
                 .filter(address -> !tried.contains(address))
                 .findFirst()

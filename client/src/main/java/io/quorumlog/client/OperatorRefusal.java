@@ -26,6 +26,15 @@ final class OperatorRefusal {
                     + ": copy it from the health or the log of a waiting replica");
         }
         verdicts.read(command.batch(), new MachineMessage.Foreign());
+        final ReplyError error = StreamLink.repeat(this::attempt, endNs);
+        if (error.isTransient()) {
+            throw new UncertainException("the refusal may or may not be written, so try again: " + error.text());
+        }
+        error.check();
+    }
+
+    /** Each attempt reads the log first, because an earlier one may have won, or a replica may have applied the command. */
+    private ReplyError attempt() {
         while (!isRefused()) {
             if (isShown || verdicts.isAccepted(command.batch())) {
                 throw new IllegalStateException(
@@ -33,13 +42,11 @@ final class OperatorRefusal {
                                 + " deploy that replica's version everywhere");
             }
             final ReplyError error = log.add(new MachineMessage.Refusal(command).fields(), command.batch(), null);
-            if (error.isTransient() && !StreamLink.pauseBeforeRetry(endNs)) {
-                throw new UncertainException("the refusal may or may not be written, so try again: " + error.text());
-            }
-            if (!error.isTransient()) {
-                error.check();
+            if (error.exists()) {
+                return error;
             }
         }
+        return ReplyError.NONE;
     }
 
     private boolean isRefused() {

@@ -3,14 +3,13 @@ package io.quorumlog.client;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.quorumlog.client.internal.Deadlines;
+import io.quorumlog.client.internal.Retries;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
 /** Paces and logs the retries of a loop that has no caller to fail. One thread uses it. */
 @NullMarked
 final class Outage {
-    private static final long PAUSE_STEP_MS = 25;
-    private static final long LONGEST_PAUSE_MS = 500;
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
     private final String problem;
@@ -31,7 +30,7 @@ final class Outage {
             nextWarningNs = Deadlines.after(WARNING_INTERVAL);
             StreamLink.LOG.log(WARNING, problem + ", and keeps trying: " + cause.getMessage());
         }
-        StreamLink.pause(Math.min(LONGEST_PAUSE_MS, PAUSE_STEP_MS * failures));
+        Retries.SPARING.pause(failures);
         failures++;
     }
 }

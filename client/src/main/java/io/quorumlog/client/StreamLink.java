@@ -2,7 +2,9 @@ package io.quorumlog.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
+import io.quorumlog.client.internal.Retries;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +23,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class StreamLink implements AutoCloseable {
     static final System.Logger LOG = System.getLogger(QuorumLogClient.class.getName());
-
-    private static final long RETRY_PAUSE_MS = 20;
 
     /** Background work outlasts a short outage, because starting it again can take long. */
     private static final long BACKGROUND_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
@@ -137,17 +137,13 @@ final class StreamLink implements AutoCloseable {
     }
 
     private <T> T repeat(final Supplier<T> attempt, final Function<T, ReplyError> errorOf, final long endNs) {
-        T result = attempt.get();
-        while (errorOf.apply(result).isTransient() && !isClosed && pauseBeforeRetry(endNs)) {
-            result = attempt.get();
-        }
-        return result;
+        return Retries.BRISK.run(
+                CallTime.until(endNs), attempt, result -> errorOf.apply(result).isTransient() && !isClosed);
     }
 
-    /** Returns whether another attempt may follow, which it may not after the deadline or an interrupt. */
-    static boolean pauseBeforeRetry(final long endNs) {
-        pause(RETRY_PAUSE_MS);
-        return endNs - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted();
+    /** Repeats an attempt through transient errors until the deadline, and returns the last error. A repeat must be harmless. */
+    static ReplyError repeat(final Supplier<ReplyError> attempt, final long endNs) {
+        return Retries.BRISK.run(CallTime.until(endNs), attempt, ReplyError::isTransient);
     }
 
     /** An interrupt ends the pause, and stays set. */

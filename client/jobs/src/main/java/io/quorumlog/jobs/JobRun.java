@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.quorumlog.client.internal.Retries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -241,7 +242,7 @@ sealed class JobRun permits DeadJobRun {
                         return false;
                     }
                     receiver.outages.onFailure(e);
-                    Link.backOff(failures);
+                    Retries.SPARING.pause(failures);
                 }
             }
             outcome = mayBeStored ? Outcome.DONE : Outcome.LOST;

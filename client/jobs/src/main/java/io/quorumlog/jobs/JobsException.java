@@ -44,6 +44,10 @@ public class JobsException extends RuntimeException {
         return new JobsException(Kind.CLOSED, "the client is closed");
     }
 
+    static JobsException interrupted() {
+        return new JobsException("the thread is interrupted");
+    }
+
     private static Kind kindOf(final String text) {
         if (text.startsWith("ERR no such key") || text.startsWith("ERR The XGROUP subcommand requires the key")) {
             return Kind.MISSING;

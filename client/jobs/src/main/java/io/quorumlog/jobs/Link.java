@@ -7,6 +7,8 @@ import io.quorumlog.client.JobConnections;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UnavailableException;
+import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.Retries;
 import io.quorumlog.codec.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,10 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -34,7 +33,8 @@ class Link {
     private static final String BUSY = "TRYAGAIN all connections of this client wait for replies";
     private static final int PAGE = 1000;
 
-    private static final long LONGEST_PAUSE_MS = 500;
+    /** The outcome returns the attempt's result, or throws its failure. */
+    private record Attempt<T>(Supplier<T> outcome, boolean mayRepeat) {}
 
     private final JobConnections connections;
     private final ConnectionLimit limit = new ConnectionLimit();
@@ -122,7 +122,7 @@ class Link {
             throw JobsException.closed();
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new JobsException("the thread is interrupted");
+            throw JobsException.interrupted();
         }
     }
 
@@ -205,19 +205,23 @@ class Link {
 
     /** The same, with a listener that hears of each failure and may forbid another attempt. */
     <T> T retry(final Supplier<T> attempt, final Predicate<JobsException> mayRepeat) {
-        final long startNs = System.nanoTime();
-        for (int failures = 0; ; failures++) {
-            try {
-                return attempt.get();
-            } catch (JobsException e) {
-                if (!mayRepeat.test(e)
-                        || !e.isRetriable()
-                        || !mayRetry.get()
-                        || since(startNs).compareTo(timeout) >= 0) {
-                    throw e;
-                }
-                backOff(failures);
-            }
+        final CallTime time = CallTime.of(timeout, /* whileMoving= */ false);
+        final Attempt<T> last = Retries.SPARING.run(time, () -> tryOnce(attempt, mayRepeat), Attempt::mayRepeat);
+        if (last.mayRepeat() && time.isLeft()) {
+            throw JobsException.interrupted(); // Nothing else ends the repeats early.
+        }
+        return last.outcome().get();
+    }
+
+    private <T> Attempt<T> tryOnce(final Supplier<T> attempt, final Predicate<JobsException> mayRepeat) {
+        try {
+            final T result = attempt.get();
+            return new Attempt<>(() -> result, /* mayRepeat= */ false);
+        } catch (JobsException e) {
+            final Supplier<T> failure = () -> {
+                throw e;
+            };
+            return new Attempt<>(failure, mayRepeat.test(e) && e.isRetriable() && mayRetry.get());
         }
     }
 
@@ -233,12 +237,6 @@ class Link {
 
     static Duration since(final long startNs) {
         return Duration.ofNanos(System.nanoTime() - startNs);
-    }
-
-    /** The first repeat follows at once. */
-    static void backOff(final int earlierFailures) {
-        final long mostNs = TimeUnit.MILLISECONDS.toNanos(Math.min(LONGEST_PAUSE_MS, 25L * earlierFailures));
-        LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(mostNs / 2, mostNs + 1));
     }
 
     /** Runs a worker's own requests, which continue after {@link #close} while a receiver retains the link. */

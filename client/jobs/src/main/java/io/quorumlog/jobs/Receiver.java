@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.client.internal.Retries;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -72,7 +73,7 @@ final class Receiver {
             } catch (OutOfMemoryError e) {
                 // A handler has probably filled the heap, and is about to fail.
                 failures++;
-                Link.backOff(failures);
+                Retries.SPARING.pause(failures);
             } catch (RuntimeException | Error e) {
                 if (isClosed && isOver.getAsBoolean()) {
                     return;
@@ -91,7 +92,7 @@ final class Receiver {
                 } else {
                     onFailure.accept(e);
                 }
-                Link.backOff(failures);
+                Retries.SPARING.pause(failures);
                 failures++;
             }
         }

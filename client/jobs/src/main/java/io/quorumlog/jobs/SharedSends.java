@@ -82,7 +82,7 @@ final class SharedSends {
             if (!withdraw(waiter)) {
                 waiter.send.abandon();
             }
-            throw new JobsException("the thread is interrupted").causedBy(e);
+            throw JobsException.interrupted().causedBy(e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof JobsException failure) {
                 throw failure;

@@ -53,6 +53,19 @@ class LinkTest {
         assertEquals(1, link.answers());
     }
 
+    @Test
+    void interruptEndsTheRepeatsWithItsOwnError() {
+        final JobsException error = assertThrows(
+                JobsException.class,
+                () -> link.retry(() -> {
+                    Thread.currentThread().interrupt();
+                    throw new JobsException("OOM full");
+                }));
+
+        assertTrue(Thread.interrupted());
+        assertEquals("the thread is interrupted", error.getMessage());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"XJOBADD", "XJOBDONE", "XJOBPROGRESS"})
     void submissionsAndReportsDoNotShareTheFewConnectionsOfLookups(final String command) throws Exception {
