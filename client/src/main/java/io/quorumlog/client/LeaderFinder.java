@@ -89,14 +89,11 @@ final class LeaderFinder {
         cluster.learn(connection.address(), connection.status());
     }
 
-    /**
-     * Returns the message of a refusal that may end a search, or null. A refusal ends a worker, so it must come from the right cluster, and
-     * not from half-written files.
-     */
+    /** Returns the message of a refusal that may end a search, or null. A refusal ends a worker, so it must not come from half-written files. */
     @Nullable
     String refusal(final ServerAddress address, final IOException e) {
         final boolean isOfTls = e.getCause() instanceof SSLException;
-        if (!(e instanceof RefusedException) || !cluster.isVerified(address) || (isOfTls && access.isRenewingTls())) {
+        if (!(e instanceof RefusedException) || (isOfTls && access.isRenewingTls())) {
             return null;
         }
         final String message = inWords(e);

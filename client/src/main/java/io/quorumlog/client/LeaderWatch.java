@@ -161,11 +161,6 @@ final class LeaderWatch {
         }
     }
 
-    /** For tests. */
-    synchronized boolean isIdle() {
-        return neededNs.isEmpty();
-    }
-
     /** Keeps no idle connections from now on. The watch still works, because a tail outlives its client. */
     void close() {
         isClosed = true;

@@ -9,21 +9,14 @@ import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedMap;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the connections for one call's attempts, and takes them back. It works in rounds, each of which tries every address once. One thread
- * uses it.
- */
+/** Finds the connections for one call's attempts, in the order of a {@link SearchRound}, and takes them back. One thread uses it. */
 @NullMarked
 final class NodeSearch {
     /** A node that has answered within this time gets a change without another handshake. */
@@ -39,12 +32,7 @@ final class NodeSearch {
     private final long halfTimeNs;
     private boolean lacksLeader;
     private int losses;
-
-    // These describe the current round.
-    private final Set<ServerAddress> tried = new HashSet<>();
-    private final Set<ServerAddress> postponed = new HashSet<>();
-    private final SequencedMap<ServerAddress, String> refusals = new LinkedHashMap<>();
-    private boolean isAccepted;
+    private SearchRound round;
 
     NodeSearch(final LeaderFinder finder, final ConnectionPool pool, final CallKind kind, final CallTime time) {
         this.finder = finder;
@@ -54,6 +42,7 @@ final class NodeSearch {
         halfTimeNs = (time.endNs() - System.nanoTime()) / 2;
         cluster = finder.cluster();
         lacksLeader = kind.needsLeader();
+        round = new SearchRound(cluster, kind);
     }
 
     CallKind kind() {
@@ -83,40 +72,16 @@ final class NodeSearch {
 
     /** Does the same, but returns null at the end of a round. */
     <T> @Nullable T serveInOneRound(final Function<NodeConnection, @Nullable T> attempt) {
-        for (ServerAddress address = nextAddress(); address != null && time.isLeft(); address = nextAddress()) {
-            tried.add(address);
+        for (ServerAddress address; (address = round.nextAddress()) != null && time.isLeft(); ) {
             final NodeConnection connection = connectionTo(address);
             final T result = connection != null && takeIfSuitable(connection) ? attempt.apply(connection) : null;
             if (result != null) {
                 return result;
             }
         }
-        endRound();
+        round.end();
+        round = new SearchRound(cluster, kind);
         return null;
-    }
-
-    /** The order is computed for each attempt, because each answer may name the leader or other members. */
-    private @Nullable ServerAddress nextAddress() {
-        cluster.survivor().check();
-        return cluster.candidates(kind == CallKind.READ).stream()
-                .filter(address -> !tried.contains(address))
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** While passwords are being changed, other nodes may know the new one. So a follower's refusal counts only if none accepts. */
-    private void endRound() {
-        final String refusal = refusals.get(cluster.namedLeader());
-        if (refusal != null) {
-            throw new AccessException(refusal);
-        }
-        if (!isAccepted && !refusals.isEmpty()) {
-            throw new AccessException(refusals.firstEntry().getValue());
-        }
-        tried.clear();
-        postponed.clear();
-        refusals.clear();
-        isAccepted = false;
     }
 
     /** Returns an idle connection to the known leader, or null. It opens none. */
@@ -183,40 +148,13 @@ final class NodeSearch {
 
     /** Returns whether the node may serve the call. If not, the connection is given up. */
     private boolean takeIfSuitable(final NodeConnection connection) {
-        isAccepted = true;
-        return kind.needsLeader() ? takeIfLeader(connection) : kind != CallKind.READ || takeIfReader(connection);
-    }
-
-    private boolean takeIfReader(final NodeConnection connection) {
-        final ServerAddress address = connection.address();
-        if (!cluster.isOfThisCluster(connection.status())) {
-            cluster.onFailure(address, "has no data of this cluster");
-            connection.close();
-            return false;
+        final SearchRound.Verdict verdict = round.judge(connection.address(), connection.status());
+        switch (verdict) {
+            case SUITABLE -> {}
+            case POSTPONED -> pool.giveBack(connection);
+            case UNSUITABLE -> connection.close();
         }
-        // Only its answer may have shown that the node is a learner. It gets another turn after the voters.
-        if (cluster.hasBetterThan(address) && postponed.add(address)) {
-            tried.remove(address);
-            pool.giveBack(connection);
-            return false;
-        }
-        return true;
-    }
-
-    private boolean takeIfLeader(final NodeConnection connection) {
-        final ServerAddress address = connection.address();
-        if (!Cluster.leads(connection.status())) {
-            cluster.onFollower(address, connection.status());
-        } else if (!cluster.isOfThisCluster(connection.status())) {
-            // A leader names its cluster only after its first commit.
-            cluster.onFailure(address, "has not committed an entry yet");
-        } else {
-            cluster.leaderIs(address);
-            cluster.onServed(address);
-            return true;
-        }
-        connection.close();
-        return false;
+        return verdict == SearchRound.Verdict.SUITABLE;
     }
 
     /** A handshake, or a request that can be repeated, has failed. */
@@ -229,7 +167,7 @@ final class NodeSearch {
         cluster.onFailure(address, LeaderFinder.inWords(e));
         final String refusal = finder.refusal(address, e);
         if (refusal != null) {
-            refusals.put(address, refusal);
+            round.onRefusal(address, refusal);
         }
     }
 

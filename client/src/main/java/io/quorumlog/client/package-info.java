@@ -9,8 +9,8 @@
  * {@code networkaddress.cache.negative.ttl} to 0 at startup, as {@code scripts/client} does.
  *
  * <p>Implementation notes: a {@code NodeConnection} is used by one thread at a time, and each of its waits has a
- * deadline. {@code Cluster} holds the rules for choosing a node, and does no I/O. {@code NodeSearch} follows them, with new
- * connections from {@code LeaderFinder} and idle ones from {@code ConnectionPool}. {@code NodeCalls} runs requests
+ * deadline. {@code Cluster} and {@code SearchRound} hold the rules for choosing a node, and do no I/O. {@code NodeSearch} follows them,
+ * with new connections from {@code LeaderFinder} and idle ones from {@code ConnectionPool}. {@code NodeCalls} runs requests
  * on the caller's thread, and every call repeats its attempts in {@code Retries}. Appends go through {@code AppendPipeline}, whose thread
  * pipelines them on one connection and tracks which have been sent. {@code Sequencer} registers the {@code Writer} and
  * numbers the appends. Each {@code LogTail} has its own connection.

@@ -1,51 +1,44 @@
 package io.quorumlog.client;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.joining;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.client.internal.Access;
-import io.quorumlog.client.internal.CallTime;
-import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.RefusedException;
 import io.quorumlog.client.internal.ServerAddress;
-import io.quorumlog.fake.FakeNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the job libraries' leader.txt, whose header explains the steps. */
+/** Runs the job libraries' leader.txt, whose header explains the steps. It uses only the rules, so it needs neither sockets nor time. */
+@NullMarked
 final class LeaderCasesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    /** The job library repeats searches of this length. */
-    private static final Duration SEARCH = Duration.ofSeconds(3);
-
     private final List<Node> nodes = List.of(new Node("a", 1), new Node("b", 2), new Node("c", 3), new Node("d", 4));
-    private Cluster cluster;
-    private LeaderFinder finder;
-    private NodeConnection found;
+    private Cluster cluster = clusterAt("a");
+    private Optional<Found> found = Optional.empty();
+
+    private record Found(ServerAddress address, Map<String, String> status) {}
 
     private final class Node {
         final String name;
         final int id;
-        final Map<String, String> values = new ConcurrentHashMap<>();
-        final FakeNode server = new FakeNode().script((words, session) -> reply(session));
-        final ServerAddress address = ServerAddress.parse(server.address());
+        final ServerAddress address;
+        final Map<String, String> values = new HashMap<>();
 
         Node(final String name, final int id) {
             this.name = name;
             this.id = id;
+            address = ServerAddress.parse(name + ":1");
             set("state=up cluster=x term=5 leader=a members=abc index=0 delay=0");
         }
 
@@ -56,141 +49,134 @@ final class LeaderCasesTest {
             }
         }
 
-        boolean reply(final FakeNode.Session session) throws IOException, InterruptedException {
-            Thread.sleep(Long.parseLong(values.get("delay")));
-            switch (values.get("state")) {
-                case "down" -> session.close();
-                case "refusing" -> session.reply("-NOAUTH Authentication required.\r\n");
-                default -> session.reply(FakeNode.bulk(status()));
-            }
-            return true;
+        String value(final String key) {
+            return Objects.requireNonNull(values.get(key));
         }
 
-        String status() {
-            final List<String> lines = new ArrayList<>(List.of(
-                    "node_id:" + id,
-                    "cluster_id:" + values.get("cluster"),
-                    "term:" + values.get("term"),
-                    "role:" + (values.get("leader").equals(name) ? "leader" : "follower"),
-                    "membership_index:" + values.get("index")));
-            for (final Node leader : named(values.get("leader"))) {
-                lines.add("leader_id:" + leader.id);
-                lines.add("leader_address:" + leader.address);
+        /** Tells the cluster what {@link LeaderFinder} would, and returns the node's STATUS. */
+        Map<String, String> handshake() throws IOException {
+            final long delayNs = MILLISECONDS.toNanos(Long.parseLong(value("delay")));
+            final long patienceNs = cluster.patienceNs(address);
+            final boolean answers = delayNs <= patienceNs && value("state").equals("up");
+            cluster.onHandshake(address, Math.min(delayNs, patienceNs), answers);
+            try {
+                if (!answers) {
+                    cluster.onNoAnswer(address);
+                    throw value("state").equals("refusing")
+                            ? new RefusedException("NOAUTH")
+                            : new IOException("silent");
+                }
+                cluster.learn(address, status());
+                return status();
+            } catch (IOException e) {
+                cluster.onUnusable(address);
+                throw e;
             }
-            for (final Node member : named(values.get("members"))) {
-                lines.add("member_" + member.id + ":client=" + member.address);
+        }
+
+        Map<String, String> status() {
+            final Map<String, String> status = new HashMap<>(Map.of(
+                    "node_id", Integer.toString(id),
+                    "cluster_id", value("cluster"),
+                    "term", value("term"),
+                    "role", value("leader").equals(name) ? "leader" : "follower",
+                    "membership_index", value("index")));
+            for (final Node leader : named(value("leader"))) {
+                status.put("leader_id", Integer.toString(leader.id));
+                status.put("leader_address", leader.address.toString());
             }
-            return String.join("\r\n", lines);
+            for (final Node member : named(value("members"))) {
+                status.put("member_" + member.id, "client=" + member.address);
+            }
+            return status;
         }
     }
 
-    static Stream<Named<List<String>>> quickCases() throws IOException {
-        return cases().filter(steps -> !isSlow(steps));
-    }
-
-    static Stream<Named<List<String>>> slowCases() throws IOException {
-        return cases().filter(LeaderCasesTest::isSlow);
-    }
-
-    private static boolean isSlow(final Named<List<String>> steps) {
-        return steps.getPayload().stream().anyMatch(step -> step.contains("delay="));
-    }
-
-    private static Stream<Named<List<String>>> cases() throws IOException {
+    static Stream<Named<List<String>>> cases() throws IOException {
         return Stream.of(Files.readString(Path.of("test-cases/leader.txt")).split("\ncase ", -1))
                 .skip(1)
                 .map(text -> text.strip().lines().toList())
                 .map(lines -> Named.of(lines.get(0), lines.subList(1, lines.size())));
     }
 
-    @AfterEach
-    void closeNodes() {
-        nodes.forEach(node -> node.server.close());
-    }
-
     @ParameterizedTest
-    @MethodSource("slowCases")
-    @Tag("slow")
-    void followsWithSlowNodes(final List<String> steps) {
-        follows(steps);
-    }
-
-    @ParameterizedTest
-    @MethodSource("quickCases")
+    @MethodSource("cases")
     void follows(final List<String> steps) {
         for (final String step : steps) {
             final String[] sides = step.split(" -> ", 2);
             final String[] words = sides[0].split(" ", 3);
             switch (words[0]) {
-                case "given" -> create(addresses(words[1]));
+                case "given" -> cluster = clusterAt(words[1]);
                 case "set" -> named(words[1]).forEach(node -> node.set(words[2]));
                 default -> assertEquals(sides[1], answer(words), step);
             }
         }
     }
 
-    private void create(final List<ServerAddress> given) {
-        cluster = new Cluster(given, MeantCluster.Switch.WHEN_ALL_THAT_ANSWER_AGREE);
-        finder = new LeaderFinder(cluster, Access.ANONYMOUS);
-        finder.watch().close();
-    }
-
-    private boolean isDeposed() {
-        return cluster.leaveIfDeposed(found.address(), found.status()) || !cluster.isOfThisCluster(found.status());
+    private Cluster clusterAt(final String names) {
+        final List<ServerAddress> given =
+                named(names).stream().map(node -> node.address).toList();
+        return new Cluster(given, MeantCluster.Switch.WHEN_ALL_THAT_ANSWER_AGREE);
     }
 
     private String answer(final String[] words) {
         return switch (words[0]) {
-            case "find", "retry" -> find();
-            case "ask" -> ask(addresses(words[1]).get(0));
-            case "deposed" -> isDeposed() ? "yes" : "no";
-            case "others" -> namesOf(cluster.othersThan(found.address(), found.status()));
+            case "find" -> search().orElse("none");
+            case "retry" -> search().or(this::search).orElse("none");
+            case "ask" -> ask(named(words[1]).getFirst());
+            case "deposed" -> isDeposed(found.orElseThrow()) ? "yes" : "no";
+            case "others" -> othersThan(found.orElseThrow());
             default -> throw new AssertionError("unknown step " + words[0]);
         };
     }
 
-    /** A stall can make any search fail, so their number is not checked. */
-    private String find() {
-        return await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
-                .atMost(PATIENCE)
-                .ignoreException(UnavailableException.class)
-                .until(this::search, _ -> true);
-    }
-
-    private String search() {
-        try (NodeConnection connection = finder.connectToLeader(CallTime.of(SEARCH, false))) {
-            found = connection;
-            return namesOf(List.of(connection.address()));
+    /** Runs one round. */
+    private Optional<String> search() {
+        final SearchRound round = new SearchRound(cluster, CallKind.CHANGE);
+        for (ServerAddress address; (address = round.nextAddress()) != null; ) {
+            try {
+                final Map<String, String> status =
+                        named(address.host()).getFirst().handshake();
+                if (round.judge(address, status) == SearchRound.Verdict.SUITABLE) {
+                    found = Optional.of(new Found(address, status));
+                    return Optional.of(address.host());
+                }
+            } catch (IOException e) {
+                cluster.onFailure(address, "has failed");
+                if (e instanceof RefusedException) {
+                    round.onRefusal(address, "refuses");
+                }
+            }
+        }
+        try {
+            round.end();
+            return Optional.empty();
         } catch (AccessException e) {
-            return "refused";
-        } finally {
-            // A slow handshake starts the watch, which must not see the changes of later steps.
-            await().pollInSameThread().pollDelay(Duration.ZERO).atMost(PATIENCE).until(finder.watch()::isIdle);
+            return Optional.of("refused");
         }
     }
 
-    private String ask(final ServerAddress address) {
+    private static String ask(final Node node) {
         try {
-            finder.connect(address, System.nanoTime() + PATIENCE.toNanos()).close();
+            node.handshake();
             return "accepted";
         } catch (IOException e) {
             return "rejected";
         }
     }
 
+    private boolean isDeposed(final Found leader) {
+        return cluster.leaveIfDeposed(leader.address(), leader.status()) || !cluster.isOfThisCluster(leader.status());
+    }
+
+    private String othersThan(final Found leader) {
+        return cluster.othersThan(leader.address(), leader.status()).stream()
+                .map(ServerAddress::host)
+                .sorted()
+                .collect(joining());
+    }
+
     private List<Node> named(final String names) {
         return names.chars().mapToObj(name -> nodes.get(name - 'a')).toList();
-    }
-
-    private List<ServerAddress> addresses(final String names) {
-        return named(names).stream().map(node -> node.address).toList();
-    }
-
-    private String namesOf(final List<ServerAddress> addresses) {
-        return nodes.stream()
-                .filter(node -> addresses.contains(node.address))
-                .map(node -> node.name)
-                .collect(joining());
     }
 }

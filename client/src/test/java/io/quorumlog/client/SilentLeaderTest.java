@@ -143,6 +143,18 @@ final class SilentLeaderTest extends WriterFixture {
     }
 
     @Test
+    void leaderThatIsOnlySlowIsUsed() {
+        a.script((words, session) -> {
+            if (words.contains("STATUS")) {
+                Thread.sleep(Duration.ofNanos(AddressHistory.USUAL_PATIENCE_NS).plusMillis(100));
+            }
+            return false;
+        });
+
+        assertEquals(0, client().last());
+    }
+
+    @Test
     void readAndTailMoveToTheNewLeader() {
         a.log().add("x");
         // A stall may end the wait by a timeout instead, so try again.
