@@ -1,3 +1,4 @@
+import contextlib
 import functools
 import math
 import os
@@ -5,6 +6,8 @@ import select
 import socket
 import ssl
 import sys
+import threading
+import time
 import unittest
 from typing import Any
 from unittest.mock import Mock, patch
@@ -18,6 +21,7 @@ from quorumlog._connection.leader_finder import LeaderFinder
 from quorumlog._connection.leader_watch import LeaderWatch
 from quorumlog._connection.pool import Pool
 from quorumlog._connection.settings import Address, Settings
+from quorumlog._connection.status import Status
 from quorumlog._connection.watched_socket import open_socket
 from quorumlog._values.fields import Command
 
@@ -80,6 +84,62 @@ class OpeningTest(unittest.TestCase):
             targets = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", each.getsockname()) for each in (self.server, other)]
             with patch("socket.getaddrinfo", return_value=targets), open_socket(self.address, 0.2, None) as opened:
                 self.assertEqual(other.getsockname(), opened.getpeername())
+
+
+def status_text(node_id: int, leader_id: int) -> str:
+    role = "leader" if node_id == leader_id else "follower"
+    return f"node_id:{node_id}\r\ncluster_id:x\r\nterm:{leader_id}\r\nrole:{role}\r\nleader_id:{leader_id}"
+
+
+class SilentHandshakeTest(unittest.TestCase):
+    """The first node accepts no connection, so only its kernel answers."""
+
+    def setUp(self) -> None:
+        self.servers = [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]
+        for server in self.servers:
+            self.addCleanup(server.close)
+        self.silent, self.other = (Address(*server.getsockname()) for server in self.servers)
+        self.cluster = Cluster([self.silent, self.other])
+
+    def serve(self) -> None:
+        """The other node names the silent one as the leader once, and then leads."""
+        leader_ids = iter([1])
+
+        def answer(node: socket.socket) -> None:
+            with node, contextlib.suppress(OSError):
+                while node.recv(100):
+                    text = status_text(2, next(leader_ids, 2))
+                    node.sendall(f"${len(text)}\r\n{text}\r\n".encode())
+
+        for _ in ("the watch", "the search"):
+            threading.Thread(target=answer, args=[self.servers[1].accept()[0]], daemon=True).start()
+
+    def test_a_first_handshake_ends_when_another_node_leads(self) -> None:
+        threading.Thread(target=self.serve, daemon=True).start()
+        with (
+            patch("quorumlog._connection.leader_finder.HandshakeTimes") as times,
+            patch("quorumlog._connection.leader_watch.USUAL", 20),
+            patch.object(self.cluster, "on_no_answer") as on_no_answer,
+        ):
+            times().of.return_value = 20
+            finder = LeaderFinder(Settings(str(self.silent)), self.cluster)
+            self.addCleanup(setattr, finder.watch, "is_closed", True)
+            with contextlib.closing(finder.find(math.inf)) as found:
+                self.assertEqual(self.other, found.address)
+        times().on_timeout.assert_not_called()
+        on_no_answer.assert_not_called()
+
+    def leaves_after(self, node: Address, node_id: int, leader_id: int) -> bool:
+        started = time.monotonic()
+        self.cluster.learn(node, Status(status_text(node_id, leader_id)))
+        return self.cluster.has_leader_elsewhere(self.silent, started)
+
+    def test_only_a_new_answer_of_another_leader_ends_it(self) -> None:
+        self.assertFalse(self.leaves_after(self.silent, 1, 1))
+        self.assertFalse(self.leaves_after(self.other, 1, 1), "a tunnel to the same node")
+        self.assertFalse(self.leaves_after(self.other, 2, 3), "the named leader may be out of reach")
+        self.assertTrue(self.leaves_after(self.other, 2, 2))
+        self.assertFalse(self.cluster.has_leader_elsewhere(self.silent, time.monotonic() + 1))
 
 
 class ForkTest(unittest.TestCase):

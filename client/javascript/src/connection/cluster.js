@@ -24,6 +24,8 @@ class Cluster {
     #membershipIndex = 0;
     #term = 0;
     #leaderId = 0;
+    /** When a node last said that it leads. */
+    #ledAt = -Infinity;
 
     /** @param {string[]} given @param {Pick<Console, 'warn'>} log */
     constructor(given, log) {
@@ -56,6 +58,7 @@ class Cluster {
         }
         if (status.isLeader) {
             this.#failingSince = undefined;
+            this.#ledAt = performance.now();
         }
         this.#nodeIds.set(node, status.nodeId);
         const known = this.#addresses();
@@ -106,6 +109,7 @@ class Cluster {
         this.#membershipIndex = 0;
         this.#term = 0;
         this.#leaderId = 0;
+        this.#ledAt = -Infinity;
     }
 
     /** If their members were removed, another cluster may have got the given addresses. */
@@ -158,6 +162,23 @@ class Cluster {
     /** @param {number} nodeId */
     othersThan(nodeId) {
         return this.#addresses().filter(node => !this.#isOf(node, nodeId));
+    }
+
+    /**
+     * Returns the addresses that are not known to lead to the same node as this one.
+     * @param {string} node
+     */
+    othersBeside(node) {
+        return this.othersThan(this.#nodeIds.get(node) ?? 0).filter(other => other !== node);
+    }
+
+    /**
+     * Returns whether a node at another address has said since that time that it leads.
+     * @param {string} node
+     * @param {number} since
+     */
+    hasLeaderElsewhere(node, since) {
+        return this.#ledAt >= since && !this.#isOf(node, this.#leaderId);
     }
 
     /**

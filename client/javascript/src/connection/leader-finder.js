@@ -7,7 +7,7 @@ const {Cluster} = require('./cluster.js');
 const {Connection} = require('./connection.js');
 const {clientClosed, hasCode, isRetriable, JobsError} = require('../values/errors.js');
 const {HandshakeTimes} = require('./handshake-times.js');
-const {LeaderWatch} = require('./leader-watch.js');
+const {LeaderWatch, SUPERSEDED} = require('./leader-watch.js');
 
 /**
  * A refusal counts only if no other node may still become the leader.
@@ -60,6 +60,11 @@ class LeaderFinder {
             const startedAt = performance.now();
             const grantedMs = this.#handshakeTimes.of(node, answers, deadline - startedAt);
             const connection = new Connection(node, this.#settings, grantedMs, options);
+            connection.onOverdue = () => {
+                if (!isClosed()) {
+                    this.watch.onOverdueHandshake(connection, startedAt);
+                }
+            };
             try {
                 await this.open(connection);
                 this.#handshakeTimes.onAnswer(node, performance.now() - startedAt);
@@ -89,7 +94,10 @@ class LeaderFinder {
         try {
             await connection.open();
         } catch (error) {
-            this.cluster.onNoAnswer(node);
+            // A node that has not had its time keeps its say in the cluster's ID.
+            if (connection.failure?.message !== SUPERSEDED) {
+                this.cluster.onNoAnswer(node);
+            }
             this.cluster.onFailure(node);
             const isReply = error instanceof JobsError && !hasCode(error, 'UNCERTAIN');
             throw this.#explain(node, isReply ? error : (connection.failure ?? error));

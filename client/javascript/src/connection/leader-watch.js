@@ -1,4 +1,4 @@
-// Asks the other members for the leader while a reply is overdue, once for all calls.
+// Asks the other members for the leader while a reply or a handshake is overdue, once for all calls.
 
 'use strict';
 
@@ -10,6 +10,7 @@ const INTERVAL_MS = 25;
 const PAUSE_AFTER_FAILURE_MS = 500;
 /** A connection stays open, so that a leader that is often slow does not cause a handshake each time. */
 const LINGER_MS = 10_000;
+const SUPERSEDED = 'does not answer, and another node leads';
 
 /** @typedef {{connection: Connection, neededAt: number}} Probe */
 
@@ -40,7 +41,25 @@ class LeaderWatch {
             leader.close('is no longer the leader');
             return;
         }
-        for (const node of this.#cluster.othersThan(leader.status.nodeId)) {
+        this.#ask(this.#cluster.othersThan(leader.status.nodeId));
+    }
+
+    /**
+     * Closes the connection if a node at another address says that it leads.
+     * @param {Connection} opening
+     * @param {number} startedAt
+     */
+    onOverdueHandshake(opening, startedAt) {
+        if (this.#cluster.hasLeaderElsewhere(opening.address, startedAt)) {
+            opening.close(SUPERSEDED);
+            return;
+        }
+        this.#ask(this.#cluster.othersBeside(opening.address));
+    }
+
+    /** @param {string[]} nodes */
+    #ask(nodes) {
+        for (const node of nodes) {
             const probe = this.#probes.get(node) ?? this.#start(node);
             probe.neededAt = performance.now();
         }
@@ -81,3 +100,4 @@ class LeaderWatch {
 }
 
 exports.LeaderWatch = LeaderWatch;
+exports.SUPERSEDED = SUPERSEDED;

@@ -1,5 +1,6 @@
 """What a client knows of its cluster: the ID, the members and the leader. It does no I/O, and is thread-safe."""
 
+import math
 import threading
 import time
 from collections.abc import Sequence
@@ -30,6 +31,7 @@ class Cluster:
         self._membership_index = 0
         self._term = 0
         self._leader_id = 0
+        self._led_at = -math.inf  # When a node last said that it leads.
 
     def learn(self, node: Address, status: Status) -> str | None:
         """Returns why the node must not be used, or else learns from it."""
@@ -49,6 +51,7 @@ class Cluster:
                 self._leader_id = status.leader_id
             if status.is_leader:
                 self._failing_since = None
+                self._led_at = time.monotonic()
             self._node_ids[node] = status.node_id
             known = self._addresses()
             self._node_ids = {each: node_id for each, node_id in self._node_ids.items() if each in known}
@@ -115,6 +118,16 @@ class Cluster:
     def others_than(self, node_id: int) -> list[Address]:
         with self._lock:
             return [node for node in self._addresses() if not self._is_of(node, node_id)]
+
+    def others_beside(self, node: Address) -> list[Address]:
+        """Returns the addresses that are not known to lead to the same node as this one."""
+        with self._lock:
+            return [other for other in self.others_than(self._node_ids.get(node, 0)) if other != node]
+
+    def has_leader_elsewhere(self, node: Address, since: float) -> bool:
+        """Returns whether a node at another address has said since that time that it leads."""
+        with self._lock:
+            return self._led_at >= since and not self.is_leader_at(node)
 
     def is_leader_at(self, node: Address) -> bool:
         with self._lock:

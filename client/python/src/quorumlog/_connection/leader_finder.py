@@ -11,8 +11,10 @@ from .._values.errors import JobsError, is_retriable
 from .cluster import Cluster
 from .connection import BROKEN, Connection
 from .handshake_times import HandshakeTimes
+from .leader_watch import LeaderWatch, Superseded
 from .settings import Address, Settings
 from .status import Status
+from .watched_socket import OnTick
 
 _SHORTEST_HANDSHAKE = 0.25
 _TIMEOUTS = (TimeoutError, exceptions.TimeoutError)
@@ -35,18 +37,21 @@ def _search_error(troubles: dict[Address, Exception], advertised: Address | None
 class LeaderFinder:
     def __init__(self, settings: Settings, cluster: Cluster) -> None:
         self.failure: JobsError | None = None  # That of the last search.
+        self.watch = LeaderWatch(cluster, self.connect)
         self._settings = settings
         self._cluster = cluster
         self._handshake_times = HandshakeTimes()
         self._lock = threading.RLock()
 
-    def connect(self, node: Address, patience: float) -> Connection:
+    def connect(self, node: Address, patience: float, on_tick: OnTick = None) -> Connection:
         """Connects to a node of the cluster. It raises a JobsError if the node refuses this client."""
-        on_tick = partial(self._require_leader_at, node) if self._cluster.is_leader_at(node) else None
+        if self._cluster.is_leader_at(node):
+            on_tick = partial(self._require_leader_at, node, on_tick)
         try:
             connection = Connection(node, self._settings, patience, on_tick)
         except (JobsError, *BROKEN) as error:
-            self._cluster.on_no_answer(node)
+            if not isinstance(error, Superseded):  # That node has not had its time, so it keeps its say in the ID.
+                self._cluster.on_no_answer(node)
             self._cluster.on_failure(node)
             raise self._explain(node, error) from None
         objection = self._cluster.learn(node, connection.status)
@@ -56,10 +61,12 @@ class LeaderFinder:
             raise ConnectionError(objection)
         return connection
 
-    def _require_leader_at(self, node: Address) -> None:
+    def _require_leader_at(self, node: Address, on_tick: OnTick) -> None:
         """Only a few connections may be opening at once, so those to a silent leader would hold up every call."""
         if not self._cluster.is_leader_at(node):
-            raise exceptions.ConnectionError("is no longer the leader")
+            raise Superseded("is no longer the leader")
+        if on_tick:
+            on_tick()
 
     def _explain(self, node: Address, error: Exception) -> Exception:
         """A refusal ends a worker, so it must come from the right cluster, and not from half-written files."""
@@ -125,7 +132,7 @@ class LeaderFinder:
         """Connects, and notes how much time the address needs."""
         started = time.monotonic()
         try:
-            connection = self.connect(node, granted)
+            connection = self.connect(node, granted, partial(self.watch.check_handshake, node, started))
         except _TIMEOUTS:
             self._handshake_times.on_timeout(node, granted)
             raise

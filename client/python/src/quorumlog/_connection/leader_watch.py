@@ -1,15 +1,15 @@
-"""Asks the other members for the leader while a reply is overdue, once for all calls."""
+"""Asks the other members for the leader while a reply or a handshake is overdue, once for all calls."""
 
 import contextlib
 import threading
 import time
+from collections.abc import Callable
 
 from redis import exceptions
 
 from .._values.errors import JobsError
 from .cluster import Cluster
 from .connection import BROKEN, Connection
-from .leader_finder import LeaderFinder
 from .patience import USUAL
 from .settings import Address
 
@@ -20,13 +20,17 @@ _PAUSE_AFTER_FAILURE = 0.5
 _LINGER = 10  # A connection stays open, so that a leader that is often slow does not cause a handshake each time.
 
 
+class Superseded(exceptions.ConnectionError):
+    """Ends the wait for a node because another one leads."""
+
+
 class LeaderWatch:
     """Each address has its own thread, because it may be silent too."""
 
-    def __init__(self, cluster: Cluster, finder: LeaderFinder) -> None:
+    def __init__(self, cluster: Cluster, connect: Callable[[Address, float], Connection]) -> None:
         self.is_closed = False
         self._cluster = cluster
-        self._finder = finder
+        self._connect = connect
         self._lock = threading.RLock()
         self._needed_at: dict[Address, float] = {}  # For each address with a thread.
 
@@ -35,8 +39,19 @@ class LeaderWatch:
         if time.monotonic() - connection.used_at < max(_OVERDUE, block + _AFTER_BLOCK):
             return
         if self._cluster.is_deposed(connection.status):
-            raise exceptions.ConnectionError("is no longer the leader")
-        for node in self._cluster.others_than(connection.status.node_id):
+            raise Superseded("is no longer the leader")
+        self._ask(self._cluster.others_than(connection.status.node_id))
+
+    def check_handshake(self, node: Address, started: float) -> None:
+        """Raises if the handshake is overdue, and a node at another address says that it leads."""
+        if time.monotonic() - started < _OVERDUE:
+            return
+        if self._cluster.has_leader_elsewhere(node, started):
+            raise Superseded("does not answer, and another node leads")
+        self._ask(self._cluster.others_beside(node))
+
+    def _ask(self, nodes: list[Address]) -> None:
+        for node in nodes:
             # No thread can start while the interpreter exits.
             with self._lock, contextlib.suppress(RuntimeError):
                 if node not in self._needed_at:
@@ -49,7 +64,7 @@ class LeaderWatch:
 
     def _run(self, node: Address) -> None:
         try:
-            with contextlib.closing(self._finder.connect(node, USUAL)) as connection:
+            with contextlib.closing(self._connect(node, USUAL)) as connection:
                 while not self.is_closed and self._was_needed_within(node, _LINGER):
                     time.sleep(_INTERVAL)
                     if self._was_needed_within(node, 2 * _INTERVAL):

@@ -16,7 +16,6 @@ from .cluster import Cluster
 from .connection import BROKEN, Connection
 from .connection_limit import ConnectionLimit
 from .leader_finder import LeaderFinder
-from .leader_watch import LeaderWatch
 from .patience import USUAL, Patience
 from .settings import Settings
 
@@ -45,7 +44,7 @@ class Pool:
         self._pid = os.getpid()
         self._cluster = cluster
         self._finder = LeaderFinder(settings, cluster)
-        self._watch = LeaderWatch(cluster, self._finder)
+        self._watch = self._finder.watch
         self._idle: list[Connection] = []
         self._refreshed_at = time.monotonic()
         self._patience: dict[Word, Patience] = defaultdict(Patience)
