@@ -8,23 +8,16 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
-import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.Election;
-import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.process.ProcessCluster;
 import java.io.IOException;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,101 +29,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What a person does on the console's page. All tests share a cluster of three, which each of them leaves whole. They run alone,
- * because Chromium aborts its requests whenever another test adds a network interface.
- */
-@Tag("slow")
-@Tag("timing")
-final class ConsolePageIT {
-    private static final Path PICTURES = Path.of("target/console");
-    private static final Path JUDGE = Chromium.PACKAGES.resolve("axe-core/axe.min.js");
-    private static final Pattern HEADLINE = Pattern.compile("Node (\\d) is the leader");
+/** What a person does on the console's page. */
+final class ConsolePageIT extends ConsoleFixture {
     /** In {@code - button "Pause" [expanded]}. */
     private static final Pattern NAME = Pattern.compile("^- '?(\\w+ \"[^\"]+\")");
-
-    private static final Pattern ALL_ANSWER = Pattern.compile("3 of 3 reachable");
-
-    /** Generous, because tests share few cores. */
-    private static final double PATIENCE_MS = 30_000;
-
-    private static Chromium chromium;
-    private static DemoClone clone;
-    private static QuorumLogClient client;
-
-    private Page page;
-    /** A request that is refused on purpose stands on the browser's console, too. */
-    private boolean isFailureExpected;
-    /** A member that a test has killed or paused, until it answers again; 0: none. */
-    private int stopped;
-
-    /** Marks a test that needs a window with other options. */
-    @Retention(RetentionPolicy.RUNTIME)
-    private @interface OpensItsOwnPage {}
-
-    @BeforeAll
-    static void startAll() throws IOException {
-        chromium = Chromium.start();
-        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MS);
-        clone = DemoClone.start(3);
-        client = QuorumLogClient.builder()
-                .servers(clone.servers())
-                .timeout(ProcessCluster.PATIENCE)
-                .build();
-        ProcessCluster.untilTrue("streams", () -> client.command("DBSIZE") instanceof Reply.Number);
-        client.append(bytes("{\"order\":90071992547409931234,\"items\":[1,2]}"));
-    }
-
-    @AfterAll
-    static void stopAll() throws IOException {
-        if (client != null) {
-            client.close();
-        }
-        if (clone != null) {
-            clone.close();
-        }
-        if (chromium != null) {
-            chromium.close();
-        }
-    }
-
-    @BeforeEach
-    void openThePage(final TestInfo test) {
-        if (!test.getTestMethod().orElseThrow().isAnnotationPresent(OpensItsOwnPage.class)) {
-            open(new Browser.NewContextOptions().setViewportSize(1280, 900));
-        }
-    }
-
-    private void open(final Browser.NewContextOptions options, final Path... scripts) {
-        page = chromium.open(options);
-        for (final Path script : scripts) {
-            page.addInitScript(script);
-        }
-        page.navigate(clone.address());
-        assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
-    }
-
-    @AfterEach
-    void nothingWasWrong() throws IOException {
-        page.unrouteAll(); // A route that is being fulfilled would fail while the page closes.
-        page.context().close();
-        if (stopped != 0) {
-            clone.cluster("restart", Integer.toString(stopped)); // the test has failed, and the next shall not
-        }
-        client.command("FLUSHALL", "FORCE");
-        chromium.assertNoComplaints(text -> isFailureExpected && text.startsWith("Failed to load resource"));
-    }
 
     // Appending.
 
@@ -921,11 +828,6 @@ final class ConsolePageIT {
         assertEquals("canceled", trackedJob(key).state());
     }
 
-    private static JobRecord trackedJob(final String key) {
-        return new JobRecord(StreamReplies.array(client.command("XJOBGET", "q", "key:" + key), 1)
-                .get(0));
-    }
-
     @Test
     void delayedJobHidesNoStuckOne() {
         List.of(
@@ -935,7 +837,7 @@ final class ConsolePageIT {
                         "XADD q 2 f v",
                         "XREADGROUP GROUP g c STREAMS q >",
                         "XNACK q g FAIL IDS 1 1 DELAY 3600000")
-                .forEach(ConsolePageIT::run);
+                .forEach(ConsoleFixture::run);
         assertThat(page.locator("#trouble")).containsText("Message 2-0 is stuck");
     }
 
@@ -970,35 +872,6 @@ final class ConsolePageIT {
         assertThat(machines).not().containsText("machine protect store");
     }
 
-    private static void run(final String command) {
-        // After a slow reply, the client would repeat a read, and so take further messages.
-        final Reply reply = command.startsWith("XREADGROUP")
-                ? client.commandsOnce(List.<byte[][]>of(StreamReplies.words((Object[]) command.split(" "))))
-                        .get(0)
-                : client.command(command.split(" "));
-        assertTrue(!(reply instanceof Reply.Failure), reply::toString);
-    }
-
-    private void enter(final String selector, final String text) {
-        page.locator(selector).fill(text);
-        page.keyboard().press("Enter");
-    }
-
-    private Locator link(final String name) {
-        return page.getByRole(
-                AriaRole.LINK, new Page.GetByRoleOptions().setName(name).setExact(true));
-    }
-
-    /** Checks a view, narrow and wide. */
-    private void inspect(final String view) {
-        page.setViewportSize(390, 844);
-        page.waitForFunction("() => document.scrollingElement.scrollWidth === 390");
-        picture(view + "-narrow.png");
-        page.setViewportSize(1280, 900);
-        assertEquals(List.of(), judged("{}"), view);
-        picture(view + "-wide.png");
-    }
-
     // For everybody.
 
     @Test
@@ -1019,13 +892,6 @@ final class ConsolePageIT {
         button("Watch it in slow motion").click();
         assertThat(page.locator("#steps")).isVisible();
         assertFits("replay");
-    }
-
-    private void picture(final String name) {
-        page.screenshot(new Page.ScreenshotOptions()
-                .setPath(PICTURES.resolve(name))
-                .setFullPage(true)
-                .setAnimations(ScreenshotAnimations.DISABLED));
     }
 
     private void assertFits(final String what) {
@@ -1128,12 +994,6 @@ final class ConsolePageIT {
         assertEquals(List.of(), judged("{}"));
     }
 
-    /** What axe-core finds wrong. */
-    private Object judged(final String options) {
-        return page.evaluate("async () => (await axe.run(" + options + ")).violations"
-                + ".map(found => found.id + ': ' + found.nodes.map(node => node.target).join(', '))");
-    }
-
     @Test
     @OpensItsOwnPage
     void withReducedMotionNothingMoves() {
@@ -1147,29 +1007,5 @@ final class ConsolePageIT {
         button("Append").click();
         assertThat(page.locator("#entries .entry").first()).containsText("quietly");
         assertEquals(0, page.locator("html").evaluate("html => document.getAnimations().length"));
-    }
-
-    private int leader() {
-        assertThat(page.locator("#headline")).hasText(HEADLINE);
-        final Matcher headline = HEADLINE.matcher(page.locator("#headline").textContent());
-        assertTrue(headline.find());
-        return Integer.parseInt(headline.group(1));
-    }
-
-    private Locator button(final String name) {
-        return page.getByRole(
-                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
-    }
-
-    private Locator row(final int member) {
-        return page.locator("#members tr").nth(member - 1);
-    }
-
-    private static byte[] bytes(final String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static String text(final byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 }
