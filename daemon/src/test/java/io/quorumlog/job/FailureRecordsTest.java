@@ -91,6 +91,22 @@ class FailureRecordsTest extends FailureFixture {
         assertFalse(reply("XRANGE q:dead - +").at(0).at(1).has("dead-letter-reason"));
     }
 
+    @Test
+    void operatorsDeadLetterRecordsOnlyAnAttemptThatHasTimedOut() {
+        policy("REDELIVER 1000");
+        add(2);
+        run(READ_ALL, "XNACK q g FATAL IDS 1 1 IFSTATE in-flight 1");
+        member.idle(5);
+
+        run("XNACK q g FATAL IDS 1 2 IFSTATE retrying 1");
+
+        assertEquals("2", ask("XLEN q:dead"));
+        assertEquals(List.of(), history("1"));
+        assertEquals(List.of("1 c timeout"), history("2"));
+        final ParsedReply failure = failures("2").get(0);
+        assertEquals(1000, failure.number("ended") - failure.number("started"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"XCLAIM q g d 0 1", "XAUTOCLAIM q g d 0 0 JUSTID", "XREADGROUP GROUP g d CLAIM 0 STREAMS q >"})

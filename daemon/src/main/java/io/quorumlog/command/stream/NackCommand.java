@@ -51,7 +51,7 @@ public final class NackCommand implements Handler {
     private byte @Nullable [] stack;
     private long attempts = NOT_GIVEN;
 
-    /** The attempts that this part fails; null without a REASON. */
+    /** The attempts that this part fails; null if it records none. */
     private @Nullable NewFailures failures;
 
     private int first;
@@ -163,6 +163,9 @@ public final class NackCommand implements Handler {
         if (reason != null) {
             final byte[] frames = stack == null ? new byte[0] : stack;
             failures = streams.failures().reported(new FailureReport(reason, frames, Math.max(0, attempts)));
+        } else if (isFatal && expected != null) {
+            // An operator who dead-letters a job that has timed out must not erase that attempt from its history.
+            failures = streams.failures().timedOut();
         }
         boolean isDeadLetter = false;
         next = Math.min(end, rest.position() + IDS_PER_PART);
