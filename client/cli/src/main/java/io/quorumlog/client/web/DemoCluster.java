@@ -9,7 +9,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
@@ -23,6 +25,7 @@ final class DemoCluster {
     private final Path script;
     private final Path data;
     private final String key;
+    private final Set<Integer> busyNodes = ConcurrentHashMap.newKeySet();
     private volatile String clusterId = ""; // of the cluster that was seen to be this one
 
     private DemoCluster(Path script, Path data, String key) {
@@ -83,6 +86,22 @@ final class DemoCluster {
      * @throws Refusal in the script's own words, if it fails.
      */
     void run(String action, int node) throws IOException, Refusal, InterruptedException {
+        // Two pages can ask for the same thing, and two restarts at once would start two processes.
+        if (!busyNodes.add(node)) {
+            throw new Refusal(409, "an earlier action on this node has not finished; wait for it");
+        }
+        try {
+            if (action.equals("restart") && isNodeOn(data.resolve("node-" + node))) {
+                throw new Refusal(
+                        409, "it is running already; to restart it anyway, run scripts/cluster restart " + node);
+            }
+            runScript(action, node);
+        } finally {
+            busyNodes.remove(node);
+        }
+    }
+
+    private void runScript(String action, int node) throws IOException, Refusal, InterruptedException {
         ProcessBuilder command = new ProcessBuilder(script.toString(), action, Integer.toString(node))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
         // The console's certificate, which a node that is restarted would take for its own.

@@ -1,5 +1,6 @@
 package io.quorumlog.client.web;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,8 @@ class DemoClusterTest {
         Files.writeString(script, """
                 #!/bin/sh
                 if [ "$2" = 9 ]; then echo "cluster: node 9 is not running" >&2; exit 1; fi
-                echo "$@" >>"%s/told"
+                echo "$@" >>"%1$s/told"
+                while [ "$2" = 2 ] && [ -e "%1$s/slow" ]; do sleep 0.02; done
                 """.formatted(clone));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Path data = Files.createDirectories(clone.resolve("data/node-1"));
@@ -106,6 +109,7 @@ class DemoClusterTest {
             stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
         }
 
+        process.destroyForcibly().onExit().join();
         for (String action : List.of("kill", "restart", "pause", "resume")) {
             assertEquals("{}", page.post("/nodes/1/" + action, "").body());
         }
@@ -116,6 +120,28 @@ class DemoClusterTest {
         assertEquals("{\"text\":\"cluster: node 9 is not running\"}", failed.body());
         assertEquals(405, page.post("/nodes/1/wipe", "").status());
         assertEquals(405, page.post("/nodes/100/kill", "").status());
+    }
+
+    @Test
+    void nodeIsNotRestartedTwice() throws Exception {
+        start();
+        final Browser page = Browser.page(console);
+        try (Browser.Stream stream = page.events()) {
+            stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
+        }
+        final Path slow = Files.createFile(clone.resolve("slow"));
+        final FutureTask<Browser.Answer> first = new FutureTask<>(() -> page.post("/nodes/2/restart", ""));
+        Thread.ofVirtual().start(first);
+        await().forever().until(() -> !told().isEmpty());
+
+        assertEquals(409, page.post("/nodes/1/restart", "").status(), "it is running");
+        assertEquals(409, page.post("/nodes/2/restart", "").status(), "it is being restarted");
+        assertEquals(200, page.post("/nodes/3/restart", "").status());
+
+        Files.delete(slow);
+        assertEquals(200, first.get().status());
+        assertEquals(200, page.post("/nodes/2/kill", "").status());
+        assertEquals(List.of("restart 2", "restart 3", "kill 2"), told());
     }
 
     @Test
@@ -169,7 +195,7 @@ class DemoClusterTest {
         Browser page = Browser.page(console);
         try (Browser.Stream stream = page.events()) {
             stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
-            process.destroyForcibly();
+            process.destroyForcibly().onExit().join();
             node.close();
             stream.next("cluster", data -> data.contains("\"problem\":\"connection refused\""));
         }
