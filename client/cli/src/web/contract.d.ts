@@ -125,6 +125,10 @@ interface Job extends Message {
     runningMs: number;
     isRunningTimeExact: boolean;
     hasTimedOut: boolean;
+    /** Whether it is running with a worker that is not live. */
+    hasDeadWorker: boolean;
+    /** The ID that a dead letter had in the queue. */
+    originalId?: string;
     /** A plain job lacks it. */
     tracked?: {serial: string; key: Bytes; progress?: Bytes; result?: Bytes; endedMs: number; droppedResultBytes: number; droppedFieldBytes: number};
     /** The deliveries are text, because they can exceed a safe integer. */
@@ -177,6 +181,8 @@ interface Group {
     stream: Bytes;
     name: Bytes;
     consumers: number;
+    /** Whether none of its workers is live. Dead ones are noticed only while jobs wait. */
+    lacksWorker: boolean;
     pending: number;
     lag: number;
     ageMs: number;
@@ -208,7 +214,7 @@ interface Group {
     isOnDead: boolean;
     /** That group of this queue. Only /queues and /group have it. */
     onDead?: Group;
-    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes; rate?: string};
+    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes; maxPending: number; orderBy?: Bytes; isOrdered: boolean; rate?: string};
 }
 
 /** An ORDERBY key, and the message that its others wait for. */
@@ -271,8 +277,12 @@ interface GroupDetails extends Group {
     activity: Activity;
     /** One per reason, newest first. */
     failures: {count: number; id: string; atMs: number; attempt: number; reason: Bytes}[];
+    hasMoreFailures: boolean;
+    /** How many dead letters it keeps, if that is limited. */
+    keepDead?: number;
     history: {at: number; lag: number; pending: number}[];
-    members: {name: Bytes; pending: number; idleMs: number}[];
+    /** The live ones come first. */
+    members: {name: Bytes; pending: number; idleMs: number; isLive: boolean}[];
 }
 
 interface GroupPage {
@@ -282,7 +292,8 @@ interface GroupPage {
     total: number;
     groups: Group[];
     length: number;
-    isProtected?: boolean;
+    /** Whether it is protected, or belongs to a state machine or an election. */
+    isReadOnly?: boolean;
     maxAgeMs?: number;
     expiresInMs?: number;
     idmp?: {seconds: number; size: number};
@@ -331,6 +342,11 @@ interface MessagePage {
     compactText?: string;
     /** The ID at which the next page starts. */
     next: string | null;
+}
+
+/** The stream or group does not exist. */
+interface Gone {
+    isGone: true;
 }
 
 /** Why the cluster can't answer now. */

@@ -4,7 +4,7 @@ import {load} from './page.js';
 
 // The module imports dom.js, which calls this as it loads.
 Object.assign(globalThis, {matchMedia: () => ({})});
-const {bulkActions, pendingActions} = await load('job-actions.js');
+const {bulkActions, jobActions, pendingActions} = await load('job-actions.js');
 
 const NAME = {payload: btoa('q'), bytes: 1};
 const WORKER = ['read', 'consume', 'trim'];
@@ -21,20 +21,22 @@ const verbs = actions => actions.map(({verb}) => verb).sort();
 test('a bulk action needs the rights for all listed jobs', () => {
     const all = ['Dead-letter', 'Delete', 'Retry'];
     for (const jobs of [[PLAIN, TRACKED], [TRACKED, PLAIN]]) {
-        assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), jobs, '')), ['Dead-letter']);
-        assert.deepEqual(verbs(bulkActions(null, groupWith(MANAGER), jobs, '')), all);
+        assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), jobs, {})), ['Dead-letter']);
+        assert.deepEqual(verbs(bulkActions(null, groupWith(MANAGER), jobs, {})), all);
     }
-    assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), [PLAIN, PLAIN], '')), all);
+    assert.deepEqual(verbs(bulkActions(null, groupWith(WORKER), [PLAIN, PLAIN], {})), all);
 });
 
 test('an on-dead group offers no deletion, which would remove the dead letter', () => {
     const group = {...groupWith(MANAGER), isOnDead: true, policy: {redeliverMs: 1000}};
-    assert.deepEqual(verbs(bulkActions(null, group, [PLAIN], '')), ['Retry']);
-    assert.deepEqual(verbs(bulkActions(null, group, [{...PLAIN, state: 'ready'}], '')), []);
+    assert.deepEqual(verbs(bulkActions(null, group, [PLAIN], {})), ['Retry']);
+    assert.deepEqual(verbs(bulkActions(null, group, [{...PLAIN, state: 'ready'}], {})), []);
 });
 
-test('acknowledging needs the right manage only for a tracked job', () => {
-    assert.deepEqual(verbs(pendingActions(null, groupWith(WORKER), TRACKED)), ['Claim']);
+test('a tracked job is canceled with the right manage, and never acknowledged', () => {
+    const job = {...TRACKED, stream: NAME};
     assert.deepEqual(verbs(pendingActions(null, groupWith(WORKER), PLAIN)), ['Acknowledge', 'Claim']);
-    assert.deepEqual(verbs(pendingActions(null, groupWith(MANAGER), TRACKED)), ['Acknowledge', 'Claim']);
+    assert.deepEqual(verbs(pendingActions(null, groupWith(MANAGER), job)), ['Claim']);
+    assert.deepEqual(verbs(jobActions(null, groupWith(WORKER), job)), ['Dead-letter']);
+    assert.deepEqual(verbs(jobActions(null, groupWith(MANAGER), job)), ['Cancel job', 'Dead-letter', 'Delete', 'Retry now']);
 });

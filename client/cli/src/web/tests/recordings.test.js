@@ -4,7 +4,10 @@
 import assert from 'node:assert/strict';
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {test} from 'node:test';
+import {load} from './page.js';
 import {told} from './told.js';
+
+const {electionsOf} = await load('elections.js');
 
 const place = new URL('recordings/', import.meta.url);
 const names = readdirSync(place).filter(name => name.endsWith('.json')).map(name => name.replace('.json', ''));
@@ -21,3 +24,11 @@ for (const name of names) {
         assert.equal(text, readFileSync(file, 'utf8'));
     });
 }
+
+test('a leader counts as failed unless it has handed over, or has been back since', () => {
+    const failed = names.filter(name => {
+        const events = JSON.parse(readFileSync(new URL(`${name}.json`, place), 'utf8'));
+        return electionsOf(events, [...new Set(events.map(event => event.node))]).at(-1)?.failedLeader;
+    });
+    assert.deepEqual(failed, ['five-leader-and-next-killed', 'five-leader-killed']);
+});

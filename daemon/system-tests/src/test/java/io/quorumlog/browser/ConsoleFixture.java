@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.GroupCounts;
 import io.quorumlog.client.streams.JobRecord;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
@@ -20,9 +22,14 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -55,8 +62,8 @@ abstract class ConsoleFixture {
     Page page;
     /** A request that is refused on purpose stands on the browser's console, too. */
     boolean isFailureExpected;
-    /** A member that a test has killed or paused, until it answers again; 0: none. */
-    int stopped;
+    /** The members that a test has killed or paused, and that must be restarted after it. */
+    final Set<Integer> stopped = new TreeSet<>();
 
     /** Marks a test that needs a window with other options. */
     @Retention(RetentionPolicy.RUNTIME)
@@ -108,8 +115,8 @@ abstract class ConsoleFixture {
     void nothingWasWrong() throws IOException {
         page.unrouteAll(); // A route that is being fulfilled would fail while the page closes.
         page.context().close();
-        if (stopped != 0) {
-            clone.cluster("restart", Integer.toString(stopped)); // the test has failed, and the next shall not
+        for (final int member : stopped) {
+            clone.cluster("restart", Integer.toString(member));
         }
         client.command("FLUSHALL", "FORCE");
         chromium.assertNoComplaints(text -> isFailureExpected && text.startsWith("Failed to load resource"));
@@ -127,6 +134,55 @@ abstract class ConsoleFixture {
                         .get(0)
                 : client.command(command.split(" "));
         assertTrue(!(reply instanceof Reply.Failure), reply::toString);
+    }
+
+    /** Opens a view as a bookmark does. */
+    void visit(final String query) {
+        page.navigate(clone.address().replaceFirst("/?#.*", "/?" + query));
+    }
+
+    /** Keeps the page's requests to a path from reaching the console, until the test resumes them. */
+    List<Route> hold(final String path) {
+        final List<Route> held = new ArrayList<>();
+        page.route(Pattern.compile(path + "(\\?|$)"), held::add);
+        return held;
+    }
+
+    Route awaitFirst(final List<Route> held) {
+        page.waitForCondition(() -> !held.isEmpty());
+        return held.getFirst();
+    }
+
+    static void assertWaits(final Locator button) {
+        assertThat(button).isDisabled();
+        assertThat(button).hasAttribute("aria-busy", "true");
+    }
+
+    void confirm(final String action) {
+        button(action).click();
+        page.locator("#confirm-yes").click();
+    }
+
+    /** Creates the stream q with the group g. */
+    static void createQueue(final String policy) {
+        run("XGROUP CREATE q g 0 MKSTREAM");
+        run("XGROUP POLICY q g " + policy + " DEADLETTER q:dead");
+    }
+
+    /** Adds jobs to q, whose IDs count from 1. */
+    static void addJobs(final int count) {
+        IntStream.rangeClosed(1, count)
+                .mapToObj(id -> StreamReplies.words("XADD", "q", id, "n", id))
+                .gather(Gatherers.windowFixed(500))
+                .forEach(client::commandsOnce);
+    }
+
+    static GroupCounts counts() {
+        return GroupCounts.of(client.command("XINFO", "WAITING", "q", "g", "FULL"));
+    }
+
+    static long length(final String stream) {
+        return StreamReplies.number(client.command("XLEN", stream));
     }
 
     void enter(final String selector, final String text) {

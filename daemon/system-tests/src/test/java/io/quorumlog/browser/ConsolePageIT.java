@@ -76,7 +76,7 @@ final class ConsolePageIT extends ConsoleFixture {
         assertThat(page.locator("#entries img, #entries script")).hasCount(0);
         page.locator("#entries .index").first().click();
         assertEquals(4096, payloads.first().textContent().length());
-        assertThat(page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Save all 1,048,576")))
+        assertThat(page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Download 1,048,576 bytes")))
                 .isVisible();
         for (final String format : List.of("JSON", "Hex")) {
             page.getByLabel(format).check();
@@ -142,7 +142,7 @@ final class ConsolePageIT extends ConsoleFixture {
     @Test
     void aKilledLeaderIsReplacedAndItsElectionCanBeWatched() {
         final int old = leader();
-        stopped = old;
+        stopped.add(old);
         button("Kill node " + old).click();
 
         assertThat(page.locator("#facts")).containsText("2 of 3 reachable");
@@ -176,20 +176,20 @@ final class ConsolePageIT extends ConsoleFixture {
 
         button("Restart node " + old).first().click();
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
-        stopped = 0;
+        stopped.clear();
     }
 
     @Test
     void aMemberIsPausedResumedAndMadeLeader() {
         final int follower = leader() % 3 + 1;
-        stopped = follower;
+        stopped.add(follower);
         button("Pause: node " + follower).click();
         assertThat(page.locator("#facts")).containsText("2 of 3 reachable");
         assertThat(row(follower)).containsText("connected, but not responding");
         assertThat(row(follower)).isFocused();
         button("Resume: node " + follower).click();
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
-        stopped = 0;
+        stopped.clear();
 
         button("Make leader: node " + follower).click();
         assertThat(page.locator("#headline")).hasText("Node " + follower + " is the leader");
@@ -321,7 +321,6 @@ final class ConsolePageIT extends ConsoleFixture {
         enter("#confirm-input", "worker-3");
         final Locator running = page.locator("#running-jobs li");
         assertThat(running.first()).containsText("with worker-3");
-        running.first().locator("summary").first().click();
         button("Acknowledge " + stuck).click();
         button("Acknowledge").click();
         assertThat(running).hasCount(1);
@@ -454,6 +453,7 @@ final class ConsolePageIT extends ConsoleFixture {
         page.locator("#confirm-yes").click();
         assertThat(counts).hasText("2 Scheduled2 Ready1 Running0 Retrying2 Dead Ended");
         button("Purge this group").click();
+        assertThat(page.locator("#confirm-yes")).isEnabled();
         enter("#confirm-input", "purge");
         assertThat(counts).hasText("2 Scheduled0 Ready1 Running0 Retrying2 Dead Ended");
 
@@ -491,8 +491,7 @@ final class ConsolePageIT extends ConsoleFixture {
         run("XACK emails mailer 1 2 3 4 5 6 7");
         client.command("XNACK", "emails", "mailer", "FAIL", "IDS", "1", "8", "DELAY", "3600000", "REASON", "<b>full");
 
-        assertThat(page.locator("#failure-list li"))
-                .hasText(Pattern.compile("^<b>full.*, attempt 1 of at most 5, job 8-0$"));
+        assertThat(page.locator("#failure-list li")).hasText(Pattern.compile("^<b>full.*, in attempt 1 of job 8-0$"));
         assertThat(page.locator("#job-list")).containsText("Next is attempt 2 of at most 5, due at ");
         for (final String line : List.of("added", "finished", "failed")) {
             // The path of a line that has stayed at 0 has no other height than 110.
@@ -551,10 +550,8 @@ final class ConsolePageIT extends ConsoleFixture {
         inspect("attempts");
 
         run("XNACK q g FAIL IDS 1 1 DELAY 3600000 REASON again");
-        page.locator("#retrying-jobs .message-id").click();
         assertThat(attempts).hasCount(3);
         run("XNACK q g FATAL IDS 1 1");
-        page.locator("#dead-jobs .message-id").click();
         assertThat(page.locator("#dead-jobs .attempts")).containsText("again");
     }
 
@@ -794,8 +791,7 @@ final class ConsolePageIT extends ConsoleFixture {
         assertThat(page.locator("#done-jobs .job-report")).hasText("Result: " + result);
 
         link("Search for it as text").click();
-        page.locator("#running-jobs .message-id").click();
-        button("Acknowledge <i>export-170").click();
+        button("Cancel job <i>export-170").click();
         page.locator("#confirm-yes").click();
         assertThat(page.locator("#canceled-jobs .message-id")).hasText("<i>export-170");
         page.locator("#done-jobs .message-id").click();
@@ -862,9 +858,8 @@ final class ConsolePageIT extends ConsoleFixture {
         assertThat(elections).containsText("Nobody holds the lease.");
 
         link("store").click();
-        assertThat(button("Delete this stream")).isVisible();
         run("XPROTECT machine:store:log ON");
-        assertThat(page.locator("#stream-state")).containsText("The stream is protected");
+        assertThat(page.locator("#stream-state")).containsText("The stream is read-only");
         assertThat(page.locator("#message-list li")).hasCount(2);
         assertThat(page.locator("#stream-view button:not(#stream-add *)")).hasCount(0);
         assertThat(page.locator("#stream-add")).isHidden();

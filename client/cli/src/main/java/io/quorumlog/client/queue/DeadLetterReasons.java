@@ -10,13 +10,16 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the reasons of the dead letters that an operator makes: each job's last error, if that is known. */
+/**
+ * Chooses the reasons of the dead letters that an operator makes: each job's last error, if that is known. A job that has timed out gets
+ * none, as when the leader moves it, because a reason would be recorded as that attempt's error.
+ */
 final class DeadLetterReasons {
     private static final byte[] NO_KNOWN_ERROR = "An operator has moved it here.".getBytes(StandardCharsets.US_ASCII);
 
     /** Consecutive jobs with the same reason, which one command can move. */
     @SuppressWarnings("ArrayRecordComponent") // A reason need not be text, and records are never compared.
-    record Batch(byte[] reason, List<MessageId> ids) {}
+    record Batch(byte @Nullable [] reason, List<MessageId> ids) {}
 
     private final PendingPages pages;
 
@@ -44,7 +47,10 @@ final class DeadLetterReasons {
         return batches;
     }
 
-    private static byte[] reasonOf(final @Nullable Job job) {
+    private static byte @Nullable [] reasonOf(final @Nullable Job job) {
+        if (job != null && job.hasTimedOut()) {
+            return null;
+        }
         return job == null || job.error == null || job.error.length == 0 ? NO_KNOWN_ERROR : job.error;
     }
 }

@@ -47,6 +47,9 @@ public final class Job {
     /** Otherwise the run has taken at least {@link #runningMs}. */
     public boolean isRunningTimeExact;
 
+    /** Whether its history ends with a timeout. Only {@link JobHistory#addTimeout} finds that out. */
+    boolean hasRecordedTimeout;
+
     /** Null for a plain job, which also lacks the following values. */
     public @Nullable JobName name;
 
@@ -148,6 +151,6 @@ public final class Job {
 
     /** Whether its worker has neither reported nor renewed the last attempt in time, as after a crash. */
     public boolean hasTimedOut() {
-        return pending != null && pending.isAbandoned();
+        return hasRecordedTimeout || (pending != null && pending.isAbandoned());
     }
 }

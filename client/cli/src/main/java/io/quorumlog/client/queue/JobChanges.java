@@ -154,7 +154,8 @@ final class JobChanges {
             throw new StreamException("the group's policy has no dead-letter stream");
         }
         for (final DeadLetterReasons.Batch batch : reasons.of(ids)) {
-            result.changed += release("FATAL", batch.ids(), List.of("REASON", batch.reason()), condition);
+            final List<?> reason = batch.reason() == null ? List.of() : List.of("REASON", batch.reason());
+            result.changed += release("FATAL", batch.ids(), reason, condition);
         }
     }
 

@@ -18,6 +18,9 @@ public final class JobFilter {
     /** Unless it is null, only this tracked job is looked up. */
     final byte @Nullable [] reference;
 
+    /** Whether the text may also be in the error of an earlier attempt, which costs a request per job. */
+    final boolean searchesHistory;
+
     private final byte[] text;
     private final String literal;
     private final String asJson;
@@ -35,6 +38,16 @@ public final class JobFilter {
             final byte[] text,
             final @Nullable MessageId id,
             final byte @Nullable [] reference) {
+        this(states, text, id, reference, false);
+    }
+
+    private JobFilter(
+            final Set<JobState> states,
+            final byte[] text,
+            final @Nullable MessageId id,
+            final byte @Nullable [] reference,
+            final boolean searchesHistory) {
+        this.searchesHistory = searchesHistory;
         this.reference = reference;
         this.states = states;
         this.text = text;
@@ -53,7 +66,16 @@ public final class JobFilter {
     /** The same filter, for those of its states that are among these. */
     public JobFilter within(final Set<JobState> allowed) {
         return new JobFilter(
-                states.stream().filter(allowed::contains).collect(Collectors.toSet()), text, id, reference);
+                states.stream().filter(allowed::contains).collect(Collectors.toSet()),
+                text,
+                id,
+                reference,
+                searchesHistory);
+    }
+
+    /** The same filter, which also looks at the errors of earlier attempts. */
+    public JobFilter withHistory() {
+        return new JobFilter(states, text, id, reference, true);
     }
 
     public boolean namesOneJob() {
@@ -86,6 +108,10 @@ public final class JobFilter {
             }
         }
         return (job.error != null && isIn(job.error)) || (job.result != null && isIn(job.result));
+    }
+
+    boolean matches(final FailureRecord attempt) {
+        return attempt.error() != null && isIn(attempt.error());
     }
 
     /** The digits in the libraries' own fields would match a customer's number by chance. */

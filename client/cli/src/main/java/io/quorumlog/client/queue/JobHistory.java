@@ -42,6 +42,25 @@ public final class JobHistory {
         return message.map(this::of).orElse(List.of());
     }
 
+    /** Once no worker has a job, only its history tells that its last attempt has no error because it timed out. */
+    public void addTimeout(final Job job) {
+        if (job.state == JobState.RUNNING || job.hasTimedOut() || !job.hasUnknownError()) {
+            return;
+        }
+        final List<FailureRecord> attempts = at(job.stream, job.id);
+        if (!attempts.isEmpty()
+                && attempts.getLast().hasTimedOut()
+                && attempts.getLast().attempt() == job.attempts) {
+            job.hasRecordedTimeout = true;
+            job.worker = attempts.getLast().worker();
+        }
+    }
+
+    /** Returns the job of a message that has left the queue, if its failed attempts are still known. It has no fields. */
+    public Optional<Job> endedJob(final MessageId id) {
+        return of(id).isEmpty() ? Optional.empty() : Optional.of(new Job(JobState.ENDED, queue.stream, id));
+    }
+
     /**
      * Returns the history of each job that has this ID and has failed. Each stream has its own IDs, so there can be several.
      *

@@ -61,7 +61,7 @@ public final class JobSearch {
     public JobSearch(final QueueReader queue, final JobFilter filter, final Consumer<Job> onMatch) {
         this.queue = queue;
         this.filter = filter;
-        matches = new TrackedMatches(queue, filter, onMatch);
+        matches = new TrackedMatches(queue, filter, this::isMatch, onMatch);
         schedules = queue::schedules;
         filter.states.stream().filter(queue::has).forEach(unfinished::add);
     }
@@ -149,11 +149,20 @@ public final class JobSearch {
         }
     }
 
+    private boolean isMatch(final Job job) {
+        // An unread job has not failed, unless it was requeued, and a backlog must not cost a request per job.
+        final boolean mayHaveFailed = job.state != JobState.READY || job.pending != null;
+        return filter.matches(job)
+                || (filter.searchesHistory
+                        && mayHaveFailed
+                        && new JobHistory(queue).at(job.stream, job.id).stream().anyMatch(filter::matches));
+    }
+
     private void offer(final Job job) {
         if (!filter.states.contains(job.state)) {
             return;
         }
-        if (filter.matches(job)) {
+        if (isMatch(job)) {
             matches.add(job);
         } else if (filter.allowsId(job) && job.hasUnknownError()) {
             unknownErrors.merge(job.state, 1L, Long::sum);
@@ -237,7 +246,7 @@ public final class JobSearch {
     private void consider(final JobState state, final Message message) {
         countMessage();
         final Job job = new Job(state, queue.stream, message);
-        if (filter.matches(job)) {
+        if (isMatch(job)) {
             candidates.add(job);
         }
         batchJobs++;
@@ -290,7 +299,7 @@ public final class JobSearch {
 
     private void visitDeadOriginals(final Consumer<MessageId> visitor) {
         visitDeadLetters(null, job -> {
-            if (filter.id != null || filter.matches(job)) {
+            if (filter.id != null || isMatch(job)) {
                 visitor.accept(Objects.requireNonNull(job.originalId));
             }
         });

@@ -51,7 +51,7 @@ public enum JobState {
     /** The states of XINFO PENDING that count as this one. */
     List<String> pendingStates() {
         return switch (this) {
-            case READY -> List.of(PendingJob.READY, "waiting-for-key");
+            case READY -> List.of(PendingJob.READY, PendingJob.WAITING_FOR_KEY);
             case RUNNING -> List.of(PendingJob.IN_FLIGHT);
             case RETRYING -> List.of(PendingJob.RETRYING, "delayed");
             case DEAD -> List.of(PendingJob.EXHAUSTED);

@@ -82,15 +82,9 @@ public final class QueueReader {
 
     /** Tells whether a job that was not found may have ended. */
     public String retention() {
-        final Long keptLetters = keptLetters();
+        final Long keptLetters = policy.keptLetters(client);
         return retentionOfEnded()
                 + (keptLetters == null ? "" : "; only the newest " + keptLetters + " dead letters are kept");
-    }
-
-    /** Null if there is no such limit, or if the user may not read it. */
-    private @Nullable Long keptLetters() {
-        final byte[] letters = policy.deadLetters();
-        return letters == null ? null : StreamSettings.of(client, letters).keepLast();
     }
 
     private String retentionOfEnded() {

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Passes on the jobs that a scan finds, in their order, after asking the cluster in batches which of them are tracked. */
@@ -18,11 +19,17 @@ final class TrackedMatches {
 
     private final QueueReader queue;
     private final JobFilter filter;
+    private final Predicate<Job> isMatch;
     private final Consumer<Job> onMatch;
     private final List<Job> batch = new ArrayList<>();
     private long batchBytes;
 
-    TrackedMatches(final QueueReader queue, final JobFilter filter, final Consumer<Job> onMatch) {
+    TrackedMatches(
+            final QueueReader queue,
+            final JobFilter filter,
+            final Predicate<Job> isMatch,
+            final Consumer<Job> onMatch) {
+        this.isMatch = isMatch;
         this.queue = queue;
         this.filter = filter;
         this.onMatch = onMatch;
@@ -72,7 +79,7 @@ final class TrackedMatches {
         }
         final JobName name = Objects.requireNonNull(JobName.of(ended.fields));
         final TrackedLookup lookup = new TrackedLookup(queue, _ -> {});
-        return lookup.find(name.id()).filter(filter::matches).isPresent();
+        return lookup.find(name.id()).filter(isMatch).isPresent();
     }
 
     private void confirm(final Job job, final JobRecord record) {

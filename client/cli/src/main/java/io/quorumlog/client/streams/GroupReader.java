@@ -24,7 +24,14 @@ public final class GroupReader {
 
     /** A consumer, which is idle since its last request. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Consumer(byte[] name, long pending, long idleMs) {}
+    public record Consumer(byte[] name, long pending, long idleMs) {
+        private static final long LIVE_FOR_MS = 30_000;
+
+        /** Whether the job libraries list it as a worker. */
+        public boolean isLive() {
+            return idleMs < LIVE_FOR_MS;
+        }
+    }
 
     /** A pending message, which is idle since its last delivery. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -68,6 +75,18 @@ public final class GroupReader {
         /** Whether a message gets no further delivery. XNACK FATAL sets the highest count. */
         public boolean isExhausted(final Pending pending) {
             return pending.deliveries() >= (maxDeliveries == 0 ? Long.MAX_VALUE : maxDeliveries);
+        }
+
+        /** Whether a job must end before the next one, or the next one with its key, may start. */
+        public boolean isOrdered() {
+            return orderBy != null || (maxPending == 1 && !isUnordered);
+        }
+
+        /** How many dead letters stay. Null if there is no such limit, or if the user may not read it. */
+        public @Nullable Long keptLetters(final QuorumLogClient client) {
+            return deadLetters == null
+                    ? null
+                    : StreamSettings.of(client, deadLetters).keepLast();
         }
 
         public boolean isOff() {
@@ -114,7 +133,12 @@ public final class GroupReader {
 
     /** In the order of their names. */
     public List<Consumer> consumers(byte[] group) {
-        return array(client.command(word("XINFO"), word("CONSUMERS"), stream, group), 0).stream()
+        return consumersOf(client.command(word("XINFO"), word("CONSUMERS"), stream, group));
+    }
+
+    /** Reads the reply to XINFO CONSUMERS. */
+    public static List<Consumer> consumersOf(final Reply reply) {
+        return array(reply, 0).stream()
                 .map(consumer -> array(consumer, 0))
                 .map(map -> new Consumer(
                         bytes(value(map, "name")), number(value(map, "pending")), number(value(map, "idle"))))
@@ -139,8 +163,8 @@ public final class GroupReader {
         return Policy.of(client.command(StreamReplies.words("XINFO", "CONFIG", stream, group)));
     }
 
-    public GroupCounts counts(final Group group) {
-        return GroupCounts.of(client.command(StreamReplies.words("XINFO", "WAITING", stream, group.name(), "FULL")));
+    public GroupCounts counts(final byte[] group) {
+        return GroupCounts.of(client.command(StreamReplies.words("XINFO", "WAITING", stream, group, "FULL")));
     }
 
     /** Newest first. */

@@ -13,6 +13,7 @@ import java.util.List;
 public record PendingJob(GroupReader.Pending pending, String state, long nextAttemptMs) {
     public static final String IN_FLIGHT = "in-flight";
     public static final String READY = "ready";
+    public static final String WAITING_FOR_KEY = "waiting-for-key";
     public static final String RETRYING = "retrying";
     public static final String EXHAUSTED = "exhausted";
 
@@ -31,6 +32,11 @@ public record PendingJob(GroupReader.Pending pending, String state, long nextAtt
 
     public boolean isInFlight() {
         return state.equals(IN_FLIGHT);
+    }
+
+    /** Whether it waits for its first attempt. */
+    boolean isReady() {
+        return state.equals(READY) || state.equals(WAITING_FOR_KEY);
     }
 
     /** Whether its consumer has let it time out, and no other one has taken it. */

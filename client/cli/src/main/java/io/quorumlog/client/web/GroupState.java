@@ -36,12 +36,16 @@ final class GroupState {
     /** Of the oldest message that is pending or unread; 0 if that is unknown. */
     long ageMs;
 
+    /** It is examined only while jobs wait. */
+    boolean hasLiveWorker;
+
     private @Nullable PendingJob oldest;
     private long unreadAgeMs;
 
     GroupState(byte[] stream, GroupReader.Group group) {
         this.stream = stream;
         this.group = group;
+        hasLiveWorker = group.consumers() > 0;
         // These estimates remain if the request for the exact counts fails.
         counts = new GroupCounts(group.lag(), group.pending(), 0, 0, 0, 0, Rate.OFF);
     }
@@ -83,7 +87,7 @@ final class GroupState {
         final boolean isBehind = counts.ready() >= LARGE_LAG
                 || waiting.isBacklogFull()
                 || (isStuck || hasTimeout ? unreadAgeMs : ageMs) >= OLD_MS
-                || (counts.ready() > 0 && group.consumers() == 0);
+                || (counts.ready() > 0 && !hasLiveWorker);
         if (counts.isPaused()) {
             reasons.add("paused");
         } else {
@@ -104,6 +108,7 @@ final class GroupState {
         StreamJson.name(json, "stream", stream);
         StreamJson.name(json, "name", group.name());
         json.writeNumberField("consumers", group.consumers());
+        json.writeBooleanField("lacksWorker", !hasLiveWorker);
         json.writeNumberField("pending", group.pending());
         json.writeNumberField("lag", group.lag());
         json.writeNumberField("ageMs", ageMs);
@@ -155,6 +160,7 @@ final class GroupState {
         if (field != null) {
             StreamJson.name(json, "orderBy", field);
         }
+        json.writeBooleanField("isOrdered", policy.isOrdered());
         json.writeNumberField("redeliverMs", policy.redeliverMs());
         json.writeNumberField("backoffMs", policy.backoffMs());
         json.writeNumberField("maxDeliveries", policy.maxDeliveries());

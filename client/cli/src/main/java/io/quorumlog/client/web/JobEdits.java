@@ -30,10 +30,12 @@ final class JobEdits {
     private static final int MAX_SELECTED_JOBS = 1_000_000;
 
     private final Supplier<QuorumLogClient> client;
+    private final Outage outage;
     private final Map<String, JobSelection> selections = new LinkedHashMap<>();
 
-    JobEdits(final Supplier<QuorumLogClient> client) {
+    JobEdits(final Supplier<QuorumLogClient> client, final Outage outage) {
         this.client = client;
+        this.outage = outage;
     }
 
     /** Changes a job if it is still as the page has shown it. */
@@ -47,7 +49,7 @@ final class JobEdits {
         if (result.changed() == 0 || !result.isComplete()) {
             throw new Refusal(result.text().contains("UNCERTAIN") ? 504 : 409, result.text());
         }
-        return action == JobAction.RETRY ? request.id("id") + " is due now." : sentence(result);
+        return action == JobAction.RETRY ? request.id("id") + " is due now." : sentence(result.text());
     }
 
     void selectJobs(final Request request) throws IOException, Refusal {
@@ -55,7 +57,7 @@ final class JobEdits {
         final byte[] group = request.name("group");
         final JobAction action = action(request);
         final JobFilter filter = JobListing.filter(request);
-        ProgressAnswer.serve(request, answer -> {
+        ProgressAnswer.serve(request, outage, answer -> {
             final QueueReader queue = new QueueReader(client.get(), stream, group);
             final JobSelection selection = new JobSelection(queue, action);
             final JobSearch search = selection.search(queue, filter);
@@ -70,7 +72,7 @@ final class JobEdits {
         final String first = request.has("from") ? request.id("from").toString() : "-";
         final String last = request.has("to") ? request.id("to").toString() : "+";
         final Predicate<byte[]> filter = StreamPages.containing(request.has("from") ? "" : request.text("text"));
-        ProgressAnswer.serve(request, answer -> {
+        ProgressAnswer.serve(request, outage, answer -> {
             final JobSelection selection = JobSelection.ofDeadLetters(client.get());
             try {
                 new StreamReader(client.get(), stream).forward(first, last, Long.MAX_VALUE, message -> {
@@ -91,11 +93,12 @@ final class JobEdits {
 
     void changeSelected(final Request request) throws IOException, Refusal {
         final JobSelection selection = take(request.text("selection"));
-        ProgressAnswer.serve(request, answer -> {
-            final ActionResult result =
-                    selection.apply(soFar -> answer.report(json -> json.writeStringField("text", sentence(soFar))));
+        ProgressAnswer.serve(request, outage, answer -> {
+            final ActionResult result = selection.apply(
+                    soFar -> answer.report(json -> json.writeStringField("text", sentence(soFar.text()))));
             return json -> {
-                json.writeStringField("text", sentence(result));
+                json.writeStringField(
+                        "text", sentence(result.isComplete() ? result.text() : outage.addTo(result.text())));
                 json.writeBooleanField("isComplete", result.isComplete());
             };
         });
@@ -132,8 +135,7 @@ final class JobEdits {
                 .orElseThrow(() -> new Refusal(400, "action=: must be retry, requeue, dead-letter or delete"));
     }
 
-    private static String sentence(final ActionResult result) {
-        final String text = result.text();
+    static String sentence(final String text) {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
     }
 }

@@ -5,13 +5,17 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.queue.Job;
 import io.quorumlog.client.queue.JobFilter;
+import io.quorumlog.client.queue.JobHistory;
 import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
+import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.MessageId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Answers one request for a queue's jobs: a page of one state, or the first few of each. */
 @NullMarked
@@ -33,10 +38,16 @@ final class JobListing {
     private final String text;
     private final boolean hasState;
     private final boolean triesLookup;
+    /** The message whose failure the page has listed, or whose ID is the text. Its records can outlive it. */
+    private final @Nullable MessageId failed;
+
     private final long offset;
     private final long end;
     private final Map<JobState, Long> counts = new EnumMap<>(JobState.class);
     private final Set<String> uncovered = new TreeSet<>();
+
+    /** Null until a running job needs them. */
+    private @Nullable List<GroupReader.Consumer> workers;
 
     JobListing(final Request request, final QuorumLogClient client) throws Refusal {
         this.client = client;
@@ -47,13 +58,15 @@ final class JobListing {
         text = request.text("text");
         hasState = request.has("state");
         triesLookup = request.has("lookup");
+        failed = request.has("failed") ? request.id("failed") : text.contains("-") ? MessageId.parse(text) : null;
         offset = request.number("skip", 0, Integer.MAX_VALUE, 0);
         end = offset + (hasState ? StreamPages.LENGTH : JOBS_PER_STATE);
     }
 
     static JobFilter filter(final Request request) throws Refusal {
         final Set<JobState> states = request.has("state") ? Set.of(state(request)) : EnumSet.allOf(JobState.class);
-        return new JobFilter(states, request.text("text").getBytes(StandardCharsets.UTF_8), null);
+        final JobFilter filter = new JobFilter(states, request.text("text").getBytes(StandardCharsets.UTF_8), null);
+        return request.has("failed") ? filter.withHistory() : filter;
     }
 
     static JobState state(final Request request) throws Refusal {
@@ -70,9 +83,12 @@ final class JobListing {
             };
         }
         if (!text.isEmpty()) {
-            final JobSearch search = new JobSearch(queue, filter, job -> add(job, answer));
+            final JobSearch search = new JobSearch(queue, filter, job -> add(queue, job, answer));
             answer.line(json -> writeProgress(json, search));
-            search.run(() -> answer.report(json -> writeProgress(json, search)));
+            final boolean isComplete = search.run(() -> answer.report(json -> writeProgress(json, search)));
+            if (isComplete && counts.isEmpty() && failed != null && !hasState) {
+                new JobHistory(queue).endedJob(failed).ifPresent(job -> add(queue, job, answer));
+            }
             uncovered.addAll(search.uncovered());
         } else {
             final List<byte[]> schedules = survey.advance().schedulesOf(stream);
@@ -100,7 +116,7 @@ final class JobListing {
 
     private boolean find(final QueueReader queue, final byte[] reference, final ProgressAnswer answer) {
         final JobFilter one = new JobFilter(filter.states, new byte[0], null, reference);
-        final JobSearch search = new JobSearch(queue, one, job -> add(job, answer));
+        final JobSearch search = new JobSearch(queue, one, job -> add(queue, job, answer));
         search.run(() -> true);
         if (counts.isEmpty()) {
             return false;
@@ -112,7 +128,7 @@ final class JobListing {
     /** The page polls this, so it reads only until it knows that a further page exists. */
     private void list(
             final QueueReader queue, final JobState state, final List<byte[]> schedules, final ProgressAnswer answer) {
-        final JobSearch search = new JobSearch(queue, filter.within(Set.of(state)), job -> add(job, answer));
+        final JobSearch search = new JobSearch(queue, filter.within(Set.of(state)), job -> add(queue, job, answer));
         search.useSchedules(schedules);
         if (search.run(
                 () -> counts.getOrDefault(state, 0L) <= end && answer.report(json -> writeProgress(json, search)))) {
@@ -120,9 +136,10 @@ final class JobListing {
         }
     }
 
-    private void add(final Job job, final ProgressAnswer answer) {
+    private void add(final QueueReader queue, final Job job, final ProgressAnswer answer) {
         final long count = counts.merge(job.state, 1L, Long::sum);
         if (count > offset && count <= end) {
+            new JobHistory(queue).addTimeout(job);
             answer.line(json -> {
                 writeCounts(json);
                 json.writeObjectFieldStart("job");
@@ -163,6 +180,10 @@ final class JobListing {
         json.writeNumberField("runningMs", job.runningMs);
         json.writeBooleanField("isRunningTimeExact", job.isRunningTimeExact);
         json.writeBooleanField("hasTimedOut", job.hasTimedOut());
+        json.writeBooleanField("hasDeadWorker", job.state == JobState.RUNNING && !isLive(job.worker));
+        if (job.originalId != null) {
+            json.writeStringField("originalId", job.originalId.toString());
+        }
         if (job.name != null) {
             writeTracking(json, job, job.name);
         }
@@ -174,6 +195,14 @@ final class JobListing {
                     "deliveries", Long.toString(job.pending.pending().deliveries()));
             json.writeEndObject();
         }
+    }
+
+    /** A worker that has appeared since the list was read is live. */
+    private boolean isLive(final byte @Nullable [] name) {
+        if (workers == null) {
+            workers = new GroupReader(client, stream).consumers(group);
+        }
+        return workers.stream().noneMatch(worker -> !worker.isLive() && Arrays.equals(worker.name(), name));
     }
 
     private static void writeTracking(final JsonGenerator json, final Job job, final JobName name) throws IOException {

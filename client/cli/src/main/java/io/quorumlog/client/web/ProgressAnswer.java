@@ -23,7 +23,8 @@ final class ProgressAnswer {
     }
 
     /** The work returns the last line. */
-    static void serve(final Request request, final Function<ProgressAnswer, JsonText.Fields> work) throws IOException {
+    static void serve(final Request request, final Outage outage, final Function<ProgressAnswer, JsonText.Fields> work)
+            throws IOException {
         try (OutputStream out = request.begin("application/x-ndjson")) {
             final ProgressAnswer answer = new ProgressAnswer(out);
             try {
@@ -33,7 +34,7 @@ final class ProgressAnswer {
                     json.writeBooleanField("isDone", true);
                 });
             } catch (QuorumLogException | StreamException e) {
-                answer.line(json -> json.writeStringField("problem", e.getMessage()));
+                answer.line(json -> json.writeStringField("problem", outage.explain(e)));
             }
         }
     }

@@ -26,21 +26,21 @@ final class Refusal extends Exception {
         this.last = last;
     }
 
-    /** What has become of a request, in the client's own words; the status tells the page what to advise. */
-    static Refusal of(QuorumLogException e) {
+    /** What has become of a request, with this text; the status tells the page what to advise. */
+    static Refusal of(QuorumLogException e, String text) {
         if (e instanceof ConflictException conflict) {
-            return new Refusal(409, e.getMessage(), conflict.last());
+            return new Refusal(409, text, conflict.last());
         }
         if (e instanceof TooBigException) {
-            return new Refusal(413, e.getMessage());
+            return new Refusal(413, text);
         }
         if (e instanceof UncertainException) {
-            return new Refusal(504, e.getMessage());
+            return new Refusal(504, text);
         }
         if (e instanceof TrimmedException) {
-            return new Refusal(410, e.getMessage());
+            return new Refusal(410, text);
         }
-        return new Refusal(e instanceof ServerErrorException ? 502 : 503, e.getMessage());
+        return new Refusal(e instanceof ServerErrorException ? 502 : 503, text);
     }
 
     int status() {

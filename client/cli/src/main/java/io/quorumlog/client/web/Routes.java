@@ -30,6 +30,7 @@ final class Routes {
     private final Figures figures;
     private final HistoryEvent history;
     private final DemoCluster demo;
+    private final Outage outage;
     private final EntryPages pages;
     private final StreamPages streamPages;
     private final JobEdits jobEdits;
@@ -50,9 +51,10 @@ final class Routes {
         this.figures = figures;
         this.history = new HistoryEvent(cluster);
         this.demo = demo;
+        this.outage = new Outage(cluster::rows);
         this.pages = new EntryPages(client);
-        this.streamPages = new StreamPages(client, cluster::responding);
-        this.jobEdits = new JobEdits(client);
+        this.streamPages = new StreamPages(client, outage);
+        this.jobEdits = new JobEdits(client, outage);
     }
 
     void serve(Request request) throws IOException {
@@ -62,7 +64,7 @@ final class Routes {
                 request.readQuery();
                 route(request);
             } catch (QuorumLogException e) {
-                request.refuse(Refusal.of(e));
+                request.refuse(Refusal.of(e, outage.explain(e)));
             } catch (Refusal e) {
                 request.refuse(e);
             } catch (InterruptedException e) {
@@ -102,8 +104,9 @@ final class Routes {
                     "POST /resume",
                     "POST /purge",
                     "POST /change-job",
+                    "POST /cancel-job",
                     "POST /run-scheduled",
-                    "POST /cancel-scheduled" -> StreamEdits.serve(request, client.get());
+                    "POST /cancel-scheduled" -> StreamEdits.serve(request, client.get(), outage);
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

@@ -4,6 +4,7 @@ import static io.quorumlog.client.streams.StreamReplies.array;
 import static io.quorumlog.client.streams.StreamReplies.number;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.streams.JobPlace;
 import io.quorumlog.client.streams.JobVerdict;
 import io.quorumlog.client.streams.MessageId;
@@ -20,7 +21,9 @@ import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,15 +32,17 @@ import org.jspecify.annotations.NullMarked;
 final class StreamEdits {
     private static final String NOW_UNKNOWN = " Its tracked job could not be canceled, so its state is now unknown.";
 
+    private static final Set<JobState> CANCELABLE = EnumSet.range(JobState.SCHEDULED, JobState.RETRYING);
+
     private StreamEdits() {}
 
-    static void serve(Request request, QuorumLogClient client) throws IOException, Refusal {
+    static void serve(Request request, QuorumLogClient client, Outage outage) throws IOException, Refusal {
         try {
             String outcome = run(request, client);
             request.answer(json -> json.writeStringField("text", outcome));
         } catch (StreamException e) {
             String text = String.valueOf(e.getMessage());
-            throw new Refusal(text.matches("(?s)(stopped at \\S+ )?UNCERTAIN.*") ? 504 : 502, text);
+            throw new Refusal(text.matches("(?s)(stopped at \\S+ )?UNCERTAIN.*") ? 504 : 502, outage.addTo(text));
         }
     }
 
@@ -45,7 +50,14 @@ final class StreamEdits {
         final StreamActions actions = new StreamActions(client);
         byte[] stream = request.name("stream");
         return switch (request.path()) {
-            case "/add" -> "Added as " + add(request, stream, actions) + ".";
+            case "/add" -> {
+                if (MachinePage.isListed(client, stream)) {
+                    throw new Refusal(
+                            409,
+                            "the stream belongs to a state machine or an election, so only its library may change it");
+                }
+                yield "Added as " + add(request, stream, actions) + ".";
+            }
             case "/seek" -> {
                 actions.seek(stream, request.name("group"), request.id("id"));
                 yield "The group is reset.";
@@ -59,6 +71,7 @@ final class StreamEdits {
                         + warnings(tally);
             }
             case "/change-job" -> JobEdits.changeOne(request, client);
+            case "/cancel-job" -> cancelJob(client, stream, request);
             case "/run-scheduled" ->
                 "Added to the target as " + new ScheduledJobs(client, stream).runNow(request.id("id")) + ".";
             case "/cancel-scheduled" -> {
@@ -68,7 +81,7 @@ final class StreamEdits {
                 yield "The message is canceled.";
             }
             case "/create-group" -> {
-                actions.change("XGROUP", "CREATE", stream, request.name("group"), 0, "MKSTREAM");
+                actions.change("XGROUP", "CREATE", stream, request.name("group"), 0);
                 yield "The group is created.";
             }
             case "/delete-group" ->
@@ -112,16 +125,27 @@ final class StreamEdits {
         return "The message is deleted." + (verdict.isRefused() ? NOW_UNKNOWN : "");
     }
 
-    /** A tracked job becomes canceled, because only a worker's report can make it done. */
+    /** Cancels a tracked job if it is still in the state that the page has shown, because the confirmation depends on that. */
+    private static String cancelJob(final QuorumLogClient client, final byte[] stream, final Request request)
+            throws Refusal {
+        final TrackedJobs jobs = TrackedJobs.of(client, stream, request.name("group"));
+        final JobState state = JobListing.state(request);
+        if (jobs == null || !CANCELABLE.contains(state)) {
+            throw new Refusal(409, "only an unfinished tracked job can be canceled");
+        }
+        final JobPlace place = state == JobState.SCHEDULED ? JobPlace.SCHEDULED : JobPlace.QUEUE;
+        jobs.cancel(place.at(request.id("id")), state.text()).require("the job");
+        return "The job is canceled.";
+    }
+
+    /** It refuses a tracked job, which would end without an outcome. */
     private static String acknowledge(final QuorumLogClient client, final byte[] stream, final Request request)
             throws Refusal {
         final byte[] group = request.name("group");
         final MessageId id = request.id("id");
         final TrackedJobs jobs = TrackedJobs.of(client, stream, group);
-        final String position = JobPlace.QUEUE.at(id);
-        if (jobs != null && jobs.get(position).isTracked()) {
-            jobs.cancel(position, "ready", "running", "retrying").require("the tracked job at " + id);
-            return "Acknowledged " + id + ". Its tracked job is canceled.";
+        if (jobs != null && jobs.get(JobPlace.QUEUE.at(id)).isTracked()) {
+            throw new Refusal(409, id + " is a tracked job, so cancel it instead");
         }
         final long changed = number(new StreamActions(client).change("XACK", stream, group, id));
         return ifPending(changed, "Acknowledged ", request);
@@ -131,8 +155,10 @@ final class StreamEdits {
         return switch (request.path()) {
             case "/pause" -> queue.setPaused(true) ? "The group is paused." : "The group was paused already.";
             case "/resume" -> queue.setPaused(false) ? "The group is resumed." : "The group was not paused.";
-            case "/purge" ->
-                "The ready and retrying jobs are dropped." + (queue.purge() ? " The group is still paused." : "");
+            case "/purge" -> {
+                final QueueActions.Purged purged = queue.purge();
+                yield JobEdits.sentence(purged.text()) + (purged.isPaused() ? " The group is still paused." : "");
+            }
             default -> throw new IllegalArgumentException(request.path());
         };
     }

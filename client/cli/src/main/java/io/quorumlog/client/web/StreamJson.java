@@ -5,6 +5,7 @@ import io.quorumlog.client.json.JsonSpaces;
 import io.quorumlog.client.queue.FailureRecord;
 import io.quorumlog.client.streams.DeadLetter;
 import io.quorumlog.client.streams.FailedAttempt;
+import io.quorumlog.client.streams.FailureGroup;
 import io.quorumlog.client.streams.GroupActivity;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
@@ -126,7 +127,13 @@ final class StreamJson {
         json.writeNumberField("finished", activity.finished());
         json.writeNumberField("failed", activity.failed());
         json.writeEndObject();
-        objects(json, "failures", reader.failureGroups(group, MAX_REASONS), equal -> {
+        final List<FailureGroup> reasons = reader.failureGroups(group, MAX_REASONS);
+        // The cluster chooses the reasons by their number, so cutting a longer list could lose a rare one.
+        json.writeBooleanField(
+                "hasMoreFailures",
+                reasons.size() == MAX_REASONS
+                        && reader.failureGroups(group, MAX_REASONS + 1).size() > MAX_REASONS);
+        objects(json, "failures", reasons, equal -> {
             final FailedAttempt failure = equal.latest();
             json.writeNumberField("count", equal.count());
             json.writeStringField("id", failure.id().toString());

@@ -3,7 +3,6 @@ package io.quorumlog.client.web;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
-import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.queue.JobHistory;
 import io.quorumlog.client.queue.QueueReader;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,12 +40,12 @@ final class StreamPages {
     private static final int SEARCH_STEP = 240;
 
     private final Supplier<QuorumLogClient> client;
-    private final Supplier<List<String>> responding;
+    private final Outage outage;
     private final LagHistory history = new LagHistory();
     private final StreamSurvey survey;
 
-    StreamPages(Supplier<QuorumLogClient> client, Supplier<List<String>> responding) {
-        this.responding = responding;
+    StreamPages(Supplier<QuorumLogClient> client, Outage outage) {
+        this.outage = outage;
         this.client = client;
         survey = new StreamSurvey(client, history);
     }
@@ -181,10 +181,11 @@ final class StreamPages {
         });
     }
 
-    private List<GroupState> groupsOf(byte[] stream) {
+    /** Null if the stream does not exist. */
+    private @Nullable List<GroupState> groupsOf(byte[] stream) {
         List<GroupReader.Group> groups = new GroupReader(client.get(), stream).groups();
         return groups == null
-                ? List.of()
+                ? null
                 : groups.stream().map(group -> new GroupState(stream, group)).toList();
     }
 
@@ -194,6 +195,10 @@ final class StreamPages {
         long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
         answer(request, json -> {
             List<GroupState> all = groupsOf(stream);
+            if (all == null) {
+                json.writeBooleanField("isGone", true);
+                return;
+            }
             List<GroupState> shown = page(all, state -> state.group.lag() + state.group.pending(), offset);
             survey.examine(client.get(), shown);
             shown.forEach(history::record);
@@ -213,10 +218,14 @@ final class StreamPages {
         byte[] name = request.name("group");
         long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
         answer(request, json -> {
-            GroupState state = groupsOf(stream).stream()
+            GroupState state = Objects.requireNonNullElse(groupsOf(stream), List.<GroupState>of()).stream()
                     .filter(found -> Arrays.equals(found.group.name(), name))
                     .findFirst()
-                    .orElseThrow(() -> new StreamException("there is no such group"));
+                    .orElse(null);
+            if (state == null) {
+                json.writeBooleanField("isGone", true);
+                return;
+            }
             survey.examine(client.get(), List.of(state));
             writeQueue(json, state, survey.advance());
             new StreamRights(client.get()).write(json, "rights", stream);
@@ -226,21 +235,30 @@ final class StreamPages {
                 json.writeNumberField("pending", sample.pending());
             });
             GroupReader reader = new GroupReader(client.get(), stream);
-            StreamJson.objects(
-                    json, "members", page(reader.consumers(name), GroupReader.Consumer::pending, offset), consumer -> {
-                        StreamJson.name(json, "name", consumer.name());
-                        json.writeNumberField("pending", consumer.pending());
-                        json.writeNumberField("idleMs", consumer.idleMs());
-                    });
+            StreamJson.objects(json, "members", page(reader.consumers(name), StreamPages::rank, offset), consumer -> {
+                StreamJson.name(json, "name", consumer.name());
+                json.writeNumberField("pending", consumer.pending());
+                json.writeNumberField("idleMs", consumer.idleMs());
+                json.writeBooleanField("isLive", consumer.isLive());
+            });
             StreamJson.outcomes(json, reader, name);
+            final Long keptLetters = state.policy.keptLetters(client.get());
+            if (keptLetters != null) {
+                json.writeNumberField("keepDead", keptLetters);
+            }
             StreamJson.tracking(json, TrackedJobs.of(client.get(), stream, name));
         });
+    }
+
+    /** Live workers come first, and then those with more jobs. */
+    private static long rank(final GroupReader.Consumer worker) {
+        return worker.pending() + (worker.isLive() ? Long.MAX_VALUE / 2 : 0);
     }
 
     /** The jobs of {@code group} that are in {@code state} and contain {@code text}. */
     void jobs(final Request request) throws IOException, Refusal {
         final JobListing listing = new JobListing(request, client.get());
-        ProgressAnswer.serve(request, answer -> listing.run(answer, survey));
+        ProgressAnswer.serve(request, outage, answer -> listing.run(answer, survey));
     }
 
     /** The failed attempts in {@code group} of the job that has {@code id} in the stream {@code holder}. */
@@ -326,14 +344,7 @@ final class StreamPages {
         try {
             body = JsonText.object(fields);
         } catch (QuorumLogException | StreamException e) {
-            // Without a majority, a node holds a read back for longer than the client waits.
-            final boolean lacksLeader =
-                    e instanceof UnavailableException && !responding.get().isEmpty();
-            body = JsonText.object(json -> json.writeStringField(
-                    "problem",
-                    lacksLeader
-                            ? "the nodes that respond reach no leader, which needs a majority of the members"
-                            : e.getMessage()));
+            body = JsonText.object(json -> json.writeStringField("problem", outage.explain(e)));
         }
         request.answer(200, "application/json", body);
     }

@@ -228,6 +228,15 @@ final class StreamSurvey {
                     state.waiting = Waiting.Group.of(reply);
                     state.counts = GroupCounts.of(reply);
                 });
+        ask(
+                log,
+                groups.stream()
+                        .filter(state -> state.hasLiveWorker && state.counts.ready() + state.counts.retrying() > 0)
+                        .toList(),
+                READS_AT_ONCE,
+                state -> words("XINFO", "CONSUMERS", state.stream, state.group.name()),
+                (state, reply) -> state.hasLiveWorker =
+                        GroupReader.consumersOf(reply).stream().anyMatch(GroupReader.Consumer::isLive));
         final List<GroupState> withDeadLetters = groups.stream()
                 .filter(state -> state.policy.deadLetters() != null)
                 .toList();

@@ -1,6 +1,8 @@
 // Changes to a stream or a group. Each asks first unless it is harmless, and is never sent twice.
 
 import {$, button, fill, make, put} from './dom.js';
+import {here} from './views.js';
+import {once, trigger} from './waiting.js';
 
 /**
  * @typedef {object} Action
@@ -9,7 +11,7 @@ import {$, button, fill, make, put} from './dom.js';
  * @property {string} [label] of its button, if that is not the verb
  * @property {string} consequence
  * @property {boolean} [isHarmless]
- * @property {string} [input] the label of a text that it needs
+ * @property {string} [input] the label of a text that it needs, which it gets without surrounding spaces
  * @property {(typed: string) => string} [check] what is wrong with that text
  * @property {(typed: string) => Promise<string>} [preview] what that text would do, which is shown before it can be confirmed
  * @property {(report: (text: string) => void, signal: AbortSignal) => Promise<boolean>} [prepare] must succeed before it can be confirmed
@@ -26,13 +28,17 @@ export function showOutcome(output, {status, text}) {
 
 /** @type {(action: Action, refresh: (isDone: boolean) => void) => HTMLElement} */
 export function actionButton(action, refresh) {
-    const start = async () => action.isHarmless ? finish(await action.run(''), refresh) : ask(action, refresh);
-    return fill(button(action.label ?? action.verb, start),
-        {'aria-label': `${action.verb} ${action.subject}`, 'data-key': `${location.search} ${action.verb} ${action.subject}`});
+    const {stream, group} = here();
+    const label = `${action.verb} ${action.subject}`;
+    const name = JSON.stringify([stream, group, label]);
+    /** @param {string} typed */
+    const send = typed => once(name, async () => finish(await action.run(typed), refresh));
+    const start = () => action.isHarmless ? send('') : ask(action, send);
+    return fill(trigger(name, button(action.label ?? action.verb, start)), {'aria-label': label, 'data-key': `${location.search} ${label}`});
 }
 
-/** @type {(action: Action, refresh: (isDone: boolean) => void) => void} */
-function ask({verb, subject, consequence, input, check, preview, prepare, run}, refresh) {
+/** @type {(action: Action, send: (typed: string) => void) => void} */
+function ask({verb, subject, consequence, input, check, preview, prepare}, send) {
     const dialog = $('confirm', HTMLDialogElement);
     const field = $('confirm-input', HTMLInputElement);
     put($('confirm-title'), `${verb} ${subject}?`);
@@ -44,23 +50,25 @@ function ask({verb, subject, consequence, input, check, preview, prepare, run}, 
     field.setCustomValidity('');
     put($('confirm-preview'), '');
     field.oninput = async () => {
-        const typed = field.value;
+        const typed = field.value.trim();
         const mistake = check?.(typed) ?? '';
-        put($('confirm-preview'), '');
+        if (preview) {
+            put($('confirm-preview'), '');
+        }
         field.setCustomValidity(mistake || (preview ? 'Wait until the effect is shown.' : ''));
         if (preview && !mistake) {
             const effect = await preview(typed);
-            if (field.value === typed) {
+            if (field.value.trim() === typed) {
                 put($('confirm-preview'), effect);
                 field.setCustomValidity('');
             }
         }
     };
     $('confirm-no').onclick = () => dialog.close();
-    dialog.onsubmit = async event => {
+    dialog.onsubmit = event => {
         event.preventDefault();
         dialog.close();
-        finish(await run(field.value), refresh);
+        send(field.value.trim());
     };
     dialog.showModal();
     enableConfirmation(dialog, prepare);
@@ -79,7 +87,9 @@ async function enableConfirmation(dialog, prepare) {
     if (prepare) {
         const closed = new AbortController();
         dialog.addEventListener('close', () => closed.abort(), {once: true});
-        if (await prepare(text => put($('confirm-preview'), text), closed.signal) && !closed.signal.aborted) {
+        /** @param {string} text */
+        const report = text => closed.signal.aborted || put($('confirm-preview'), text);
+        if (await prepare(report, closed.signal) && !closed.signal.aborted) {
             confirm.disabled = false;
         }
     }

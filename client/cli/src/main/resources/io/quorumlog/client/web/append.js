@@ -2,6 +2,7 @@
 
 import {$, button, keepFocus, make, put} from './dom.js';
 import {missing, took, whole} from './format.js';
+import {once, trigger} from './waiting.js';
 
 /** @typedef {import('./source.js').Answer} Answer */
 
@@ -21,6 +22,7 @@ export class Append {
     constructor(source, entries) {
         this.#source = source;
         this.#entries = entries;
+        trigger('append', $('append-button'));
         $('append').addEventListener('submit', event => {
             event.preventDefault();
             this.#send();
@@ -63,7 +65,11 @@ export class Append {
             : last ? `Only if ${whole.format(last)} is still the last entry` : 'Only if the log is still empty');
     }
 
-    async #send() {
+    #send() {
+        once('append', () => this.#append());
+    }
+
+    async #append() {
         const text = this.#message.value;
         if (!text) {
             this.#message.focus();
@@ -152,6 +158,6 @@ export class Append {
     #answer(look, first, rest = '', actions = []) {
         $('answer').className = `answer ${look}`;
         $('answer').replaceChildren(...first ? [make('b', {}, first), ` ${rest}`] : []);
-        keepFocus($('answer-buttons'), () => $('answer-buttons').replaceChildren(...actions.map(([label, action]) => button(label, action))), this.#message);
+        keepFocus($('answer-buttons'), () => $('answer-buttons').replaceChildren(...actions.map(([label, action]) => trigger('append', button(label, action)))), this.#message);
     }
 }

@@ -34,6 +34,8 @@ const WAITS_MS = 3000;
 export class Election {
     /** @type {Step[]} */
     steps = [];
+    /** The former leader, if its failure has caused this election and it has not been back since; otherwise 0. */
+    failedLeader = 0;
 
     /**
      * @param {Told[]} events in order of time

@@ -80,6 +80,9 @@ function stragglers(events, term) {
     return events.slice(0, end < 0 ? events.length : end).filter(event => termOf(event) === term);
 }
 
+/** @param {Told} event */
+const isTransfer = ({said}) => said.kind === 'role' && said.reason.endsWith('hands over');
+
 /** Nodes that start and find one another. @param {Told} event */
 const isPrelude = ({said}) => said.kind === 'start' || said.kind === 'other' || said.kind === 'members' || said.kind === 'peer' && said.isUp;
 
@@ -116,7 +119,10 @@ export function electionsOf(history, current) {
                 const voters = votersAt(commit, events, ids);
                 const all = [...ordered.slice(i, found.commit + 1), ...stragglers(ordered.slice(found.commit + 1), term)]
                     .filter(({node}) => voters.includes(node));
-                elections.push(new Election(all, situation.copy(voters), all.indexOf(commit), differ));
+                const election = new Election(all, situation.copy(voters), all.indexOf(commit), differ);
+                const hasTakenPart = events.some(other => other.node === election.old && termOf(other) >= term);
+                election.failedLeader = hasTakenPart || all.some(isTransfer) ? 0 : election.old;
+                elections.push(election);
                 found = null;
             }
             situation.follow(event);

@@ -1,10 +1,12 @@
 // The list of entries: the newest, those of another place, or those that a search has found.
 
-import {$, arrange, put} from './dom.js';
+import {$, arrange, keepFocus, put} from './dom.js';
 import {EntryRow, disksWidth, gapRow, trimmedRow} from './entry-row.js';
-import {clockWithZone, rounded, whole} from './format.js';
-import {placeOf} from './place.js';
+import {moment, rounded, whole} from './format.js';
+import {onJump} from './place.js';
+import {textOf, urlOf, utf8} from './route.js';
 import {Search} from './search.js';
+import {go, here} from './views.js';
 
 /** Several windows a second can't be read: a busy log is drawn once a second. */
 const BUSY_PAUSE_MS = 950;
@@ -50,11 +52,12 @@ export class Entries {
         this.#rows = rows;
         $('hold').addEventListener('click', () => this.#isLive ? this.#hold() : this.follow());
         $('older').addEventListener('click', () => this.#older());
-        $('as-text').addEventListener('click', () => this.search(this.#number));
-        $('jump').addEventListener('submit', event => {
-            event.preventDefault();
-            this.#jump(this.#jumpTo.value.trim());
-        });
+        $('newer').addEventListener('click', () => this.after(this.#shown.at(-1)?.index ?? 0));
+        $('as-text').addEventListener('click', () => go({view: 'log', text: utf8(this.#number)}));
+        onJump(this.#jumpTo, (typed, place) => go({
+            view: 'log', text: utf8(typed) || undefined,
+            from: 'from' in place ? String(place.from) : undefined, at: 'at' in place ? String(Math.max(0, place.at)) : undefined,
+        }));
         document.querySelectorAll('[name=format]').forEach(choice => choice.addEventListener('change', () => this.#draw()));
     }
 
@@ -82,12 +85,31 @@ export class Entries {
         this.#mine.add(index);
     }
 
-    /** Shows the newest entries, and goes on with them. */
+    /** Shows the place that the URL names, and otherwise the newest entries. */
+    open() {
+        const {from, before, at, text = ''} = here();
+        this.#jumpTo.value = textOf(text);
+        if (from) {
+            this.#window({from: Number(from)}, `From entry ${whole.format(Number(from))} onward.`);
+            this.#number = textOf(text);
+        } else if (before) {
+            this.#window({before: Number(before)}, `Before entry ${whole.format(Number(before))}.`);
+        } else if (at) {
+            this.#window({at: Number(at)}, `From ${moment(Number(at))} onward.`);
+        } else if (text) {
+            this.search(textOf(text));
+        } else {
+            this.#isLive = true;
+            this.#leave('');
+            this.#showNewest();
+        }
+    }
+
+    /** Returns to the newest entries, unless the user has left the log. */
     follow() {
-        this.#isLive = true;
-        this.#leave('');
-        this.#jumpTo.value = '';
-        this.#showNewest();
+        if (here().view === 'log') {
+            go({view: 'log'}, location.search === urlOf({view: 'log'}) ? 'replaceState' : 'pushState');
+        }
     }
 
     #showNewest() {
@@ -98,6 +120,7 @@ export class Entries {
     }
 
     #hold() {
+        history.pushState(null, '', urlOf({view: 'log', before: String((this.#shown.at(-1)?.index ?? 0) + 1)}));
         this.#isLive = false;
         this.#draw();
     }
@@ -117,8 +140,7 @@ export class Entries {
         } else if (this.#search) {
             await this.#search.goOn();
         } else if (this.#shown.length) {
-            const before = this.#shown[0].index;
-            await this.#window({before}, `Before entry ${whole.format(before)}.`);
+            go({view: 'log', before: String(this.#shown[0].index)});
         }
     }
 
@@ -143,27 +165,9 @@ export class Entries {
         this.#draw();
     }
 
-    /** @param {string} typed */
-    async #jump(typed) {
-        const place = placeOf(typed, Date.now());
-        if (!typed) {
-            this.follow();
-        } else if ('text' in place) {
-            await this.search(typed);
-        } else if ('from' in place) {
-            const window = this.#window(place, `From entry ${whole.format(place.from)} onward.`);
-            this.#number = typed;
-            await window;
-        } else {
-            const isToday = new Date(place.at).toDateString() === new Date().toDateString();
-            const day = isToday ? '' : `${new Date(place.at).toLocaleDateString('en', {day: 'numeric', month: 'long'})}, `;
-            await this.#window(place, `From ${day}${clockWithZone(place.at)} onward.`);
-        }
-    }
-
     /** Entries behind an index. @param {number} index */
-    async after(index) {
-        await this.#window({from: index + 1}, `From entry ${whole.format(index + 1)} onward.`);
+    after(index) {
+        go({view: 'log', from: String(index + 1)});
     }
 
     /**
@@ -239,8 +243,11 @@ export class Entries {
     /** The words around the list. */
     #tell() {
         const last = this.#shown.at(-1);
-        const newer = last ? countAfter(last.index, this.#newest) : 0;
-        put($('hold'), this.#isLive ? 'Pause' : newer > 0 ? `Newest (${rounded.format(newer)} more)` : 'Newest');
+        const newer = last ? this.#newest.filter(entry => entry.index > last.index).length : 0;
+        // Only the newest entries are known. Indexes have gaps of any length, so they tell nothing about the number of the others.
+        const count = newer === this.#newest.length ? `at least ${newer}` : newer;
+        put($('hold'), this.#isLive ? 'Pause' : newer > 0 ? `Newest (${count} more)` : 'Newest');
+        keepFocus($('listing'), () => $('newer').hidden = this.#isLive || !!this.#search || !newer);
         put($('entries-title'), this.#isLive ? 'Newest entries' : this.#search || this.#note ? 'Entries found' : 'Entries (paused)');
         const note = this.#search ? found(this.#search) : this.#note;
         $('entries-note').hidden = !note;
@@ -254,25 +261,10 @@ export class Entries {
             put($('older'), 'Older');
             $('older').hidden = !this.#shown.length || this.#shown[0].index < 3 || this.#isLive && this.#newest.length < this.#rows
                 || this.#trimmed.some(t => t.last < this.#shown[0].index);
-            put($('entries-more'), this.#isLive && this.#more ? `… ${rounded.format(this.#more)} more per second` : '');
+            put($('entries-more'), this.#isLive && this.#more ? `… about ${rounded.format(this.#more)} more per second` : '');
         }
         $('hold').hidden = !this.#shown.length && this.#isLive;
     }
-}
-
-/**
- * How many entries follow an index. Indexes have gaps, so entries before the newest window are estimated from its density.
- *
- * @param {number} index
- * @param {Entry[]} newest
- */
-function countAfter(index, newest) {
-    const known = newest.filter(entry => entry.index > index).length;
-    if (known < newest.length || known < 2) {
-        return known;
-    }
-    const step = (newest[known - 1].index - newest[0].index) / (known - 1);
-    return known + Math.max(0, Math.round((newest[0].index - index) / step) - 1);
 }
 
 /** @param {Search} search */

@@ -2,6 +2,7 @@
 
 import {button, make, put} from './dom.js';
 import {clock, missing, whole, zone} from './format.js';
+import {counted} from './lists.js';
 import {cutBytes, shown} from './payload.js';
 import {payloadLink} from './source.js';
 
@@ -41,11 +42,10 @@ export class EntryRow {
         this.#index.setAttribute('aria-expanded', String(isOpen));
         put(this.#payload, shown(this.entry, format));
         const cut = cutBytes(this.entry);
-        if (isOpen && cut && !this.#rest.firstChild) {
-            this.#rest.append(`${whole.format(cut)} more bytes. `,
-                payloadLink(this.entry.index, `Save all ${whole.format(this.entry.bytes)}`));
+        if (isOpen && !this.#rest.firstChild) {
+            this.#rest.append(cut ? `${whole.format(cut)} more bytes. ` : '', payloadLink(this.entry.index, `Download ${counted(this.entry.bytes, 'byte')}`));
         }
-        if (isOpen && cut) {
+        if (isOpen) {
             this.node.append(this.#rest);
         } else {
             this.#rest.remove();

@@ -6,7 +6,7 @@ import {dateAndTime, duration, whole} from './format.js';
 import {groupActions} from './group-actions.js';
 import {lagChart, throughputChart} from './group-charts.js';
 import {JobList} from './job-list.js';
-import {attemptOf, counted, isSilent, keyInWords, link, loading, named, note, pager, queueState, render, streamLink, table} from './lists.js';
+import {counted, keyInWords, link, loading, named, note, pager, queueState, render, streamLink, table} from './lists.js';
 import {shown} from './payload.js';
 import {Poll} from './poll.js';
 import {nameOf} from './route.js';
@@ -34,7 +34,8 @@ export class GroupView {
         const {stream = '', group = ''} = here();
         if (this.#target.stream !== stream || this.#target.group !== group) {
             this.#throughput = new Throughput();
-            this.#jobs.onGroup(null);
+            this.#jobs.reset();
+            $('group-view').classList.remove('gone');
             render('group-actions');
             PARTS.forEach(id => render(id, loading()));
         }
@@ -49,8 +50,15 @@ export class GroupView {
         return actionButton(action, () => this.#poll.now());
     }
 
-    /** @param {GroupDetails | Problem} page */
+    /** @param {GroupDetails | Gone | Problem} page */
     #show(page) {
+        $('group-view').classList.toggle('gone', 'isGone' in page);
+        if ('isGone' in page) {
+            this.#jobs.onGroup(null);
+            render('group-actions');
+            render('group-state', make('p', {class: 'diagnosis'}, 'This group is gone, or has never existed. ', link({view: 'queues'}, 'Show all queues')));
+            return;
+        }
         if ('problem' in page) {
             this.#jobs.onGroup(null);
             PARTS.forEach(id => render(id, note('Unknown.')));
@@ -60,13 +68,14 @@ export class GroupView {
         this.#showActions(page);
         this.#jobs.onGroup(page);
         render('group-state', queueState(page), page.isOnDead && note(ON_DEAD));
-        render('group-policy', policyTable(page.policy, page.tracking),
+        render('group-policy', policyTable(page),
             page.lag > 0 && make('p', {class: 'more'}, link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position')),
             page.waiting > 0 && make('div', {id: 'waiting-keys'}, note(`${counted(page.waiting, 'pending message')} must wait for an earlier one with the same key.`),
                 ...page.keys.map(key => note(...keyInWords(key)))));
         this.#throughput.add(page.activity);
         render('throughput-chart', ...throughputChart(this.#throughput, $('throughput-chart').clientWidth));
-        render('failure-list', failureList(page, this.#target));
+        render('failure-list', failureList(page, this.#target),
+            page.hasMoreFailures && note(`There are more reasons than these ${page.failures.length}. Search the jobs to find another.`));
         render('group-chart', ...lagChart(page, $('group-chart').clientWidth));
         render('consumer-list', workerList(page), pager(page.consumers, 'workers'));
     }
@@ -83,37 +92,39 @@ export class GroupView {
 }
 
 /** @param {GroupDetails} page */
-function workerList({members, policy}) {
-    const rows = members.map(({name, pending, idleMs}) => ({
+function workerList({members, consumers}) {
+    const rows = members.map(({name, pending, idleMs, isLive}) => ({
         key: name, name: named(name), figures: [pending, duration(idleMs)],
-        below: isSilent(idleMs, policy) ? make('p', {class: 'diagnosis'}, `Silent for ${duration(idleMs)}.`) : null,
+        below: isLive ? null : make('p', {class: 'diagnosis'}, `Presumed dead: not seen for ${duration(idleMs)}.`),
     }));
-    return rows.length ? table(['Pending', 'Idle'], rows) : note('There are none.');
+    return rows.length ? table(['Pending', 'Idle'], rows) : note(consumers ? 'This page is empty.' : 'There are none.');
 }
 
 /** @param {GroupDetails} page @param {import('./route.js').Route} target */
-function failureList({failures, policy}, target) {
+function failureList({failures}, target) {
     if (!failures.length) {
         return note('No failure is recorded.');
     }
     const rows = failures.map(({count, id, atMs, attempt, reason}) => make('li', {class: 'failure'},
         make('bdi', {class: 'reason'}, shown(reason, 'text')),
-        make('span', {class: 'more'}, link({...target, text: atob(reason.payload)}, counted(count, 'failure')),
-            `, last at ${dateAndTime(atMs)}, ${attemptOf(attempt, policy)}, job `, link({...target, text: id}, id))));
+        make('span', {class: 'more'}, link({...target, text: atob(reason.payload), failed: id}, counted(count, 'failure')),
+            `, last at ${dateAndTime(atMs)}, in attempt ${whole.format(attempt)} of job `, link({...target, text: id}, id))));
     return make('ol', {class: 'rows'}, ...rows);
 }
 
 /** @param {number} ms */
 const exactly = ms => ms % 60_000 || ms > 3_600_000 ? `${ms / 1000} s` : `${ms / 60_000} min`;
 
-/** @param {Group['policy']} policy @param {Tracking} [tracking] */
-function policyTable({redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy, rate}, tracking) {
+/** @param {GroupDetails} page */
+function policyTable({policy, tracking, keepDead, deadLetters: deadCount}) {
+    const {redeliverMs, backoffMs, maxDeliveries, deadLetters, maxPending, orderBy, rate} = policy;
     /** @type {[string, Node | string][]} */
     const rows = [
         ['Timeout', redeliverMs ? exactly(redeliverMs) : 'None, so a job stays with its worker until it is claimed'],
         ['Backoff', backoffMs ? `Doubles up to ${exactly(backoffMs)}` : 'None'],
         ['Attempts', maxDeliveries ? whole.format(maxDeliveries) : 'Unlimited'],
         ['Dead letters', deadLetters ? streamLink(deadLetters) : 'None'],
+        ['Keep dead', keepDead !== undefined ? `The newest ${whole.format(keepDead)}` : deadCount === null ? 'Unknown' : 'No limit'],
         ['Running at most', maxPending ? whole.format(maxPending) : 'None'],
         ['Rate limit', rate ?? 'None'],
         ['Order by', orderBy ? named(orderBy) : 'None'],

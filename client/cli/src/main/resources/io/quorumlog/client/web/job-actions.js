@@ -47,7 +47,8 @@ function changes({rights, policy, isOnDead}, job) {
     const byState = {
         scheduled: [mayTrim && DELETE],
         ready: [mayTrim && mayConsume && DELETE],
-        running: [mayDeadLetter && DEAD_LETTER],
+        // The cluster records a crash only at the timeout. Before that, it would record the operator's reason as the attempt's error.
+        running: [mayDeadLetter && !job.hasDeadWorker && DEAD_LETTER],
         retrying: [mayRetry && RETRY, mayDeadLetter && DEAD_LETTER, mayTrim && mayConsume && DELETE],
         dead: [mayRequeue && REQUEUE, mayTrim && DELETE],
         done: [],
@@ -62,6 +63,12 @@ function changes({rights, policy, isOnDead}, job) {
     return isOnDead ? allowed.filter(change => change !== DELETE) : allowed;
 }
 
+/** The cluster refuses to cancel a running job of an ordered queue, because the next job would overlap it. @type {(group: GroupDetails, job: Job) => boolean} */
+function mayCancel({rights, policy}, {tracked, state}) {
+    const states = ['scheduled', 'ready', 'retrying', ...policy.isOrdered ? [] : ['running']];
+    return !!tracked && rights.includes('manage') && states.includes(state);
+}
+
 /** @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */
 export function jobActions(source, group, job) {
     const {id, state} = job;
@@ -73,6 +80,12 @@ export function jobActions(source, group, job) {
         verb: action === 'retry' ? 'Retry now' : verb, subject: subjectOf(job), consequence: consequence + caution, isHarmless: action === 'retry',
         run: () => source.change('change-job', {...seen, action}),
     }));
+    if (mayCancel(group, job)) {
+        actions.push({
+            verb: 'Cancel job', subject: subjectOf(job), consequence: `It becomes canceled, gets no further attempt, and keeps its fields.${caution}`,
+            run: () => source.change('cancel-job', seen),
+        });
+    }
     const mayRun = job.tracked ? group.rights.includes('manage') : job.rights.includes('trim') && group.rights.includes('add');
     if (state === 'scheduled' && mayRun) {
         actions.unshift({
@@ -83,27 +96,26 @@ export function jobActions(source, group, job) {
     return actions;
 }
 
-/** For all jobs that are in the state of the listed ones and contain the text. @type {(source: Source, group: GroupDetails, jobs: Job[], text: string) => Action[]} */
-export function bulkActions(source, group, jobs, text) {
+/** For all jobs that are in the state of the listed ones and match the search. @type {(source: Source, group: GroupDetails, jobs: Job[], search: import('./route.js').Route) => Action[]} */
+export function bulkActions(source, group, jobs, search) {
     // The consequences for a tracked job include those for a plain one.
     const example = jobs.find(job => job.tracked) ?? jobs[0];
     const {state} = example;
     const allowed = changes(group, example).filter(({action}) => jobs.every(job => changes(group, job).some(change => change.action === action)));
     const caution = state === 'scheduled' ? ' Recurring rules stay.' : '';
     return state === 'running' ? [] : allowed.map(({action, verb, consequence}) =>
-        bulkAction(source, 'select-jobs', {...targetOf(group), action, state, text}, {verb, noun: `${state} jobs`, consequence: consequence + caution}));
+        bulkAction(source, 'select-jobs', {...targetOf(group), ...search, action, state}, {verb, noun: `${state} jobs`, consequence: consequence + caution}));
 }
 
 /** The plain commands of a consumer group. @type {(source: Source, group: GroupDetails, job: Job) => Action[]} */
 export function pendingActions(source, group, job) {
     const {id, pending, tracked} = job;
     const target = {...targetOf(group), id};
-    const effect = tracked ? 'It counts as canceled, not as done' : 'It counts as processed';
     if (!pending || !group.rights.includes('consume')) {
         return [];
     }
     const acknowledge = {
-        verb: 'Acknowledge', subject: subjectOf(job), consequence: `${effect}, even if a worker has it, and this group does not get it again.`,
+        verb: 'Acknowledge', subject: subjectOf(job), consequence: 'It counts as processed, even if a worker has it, and this group does not get it again.',
         run: () => source.change('acknowledge', target),
     };
     /** @type {Action} */
@@ -111,5 +123,5 @@ export function pendingActions(source, group, job) {
         verb: 'Claim', subject: subjectOf(job), input: 'For which consumer', run: typed => source.change('claim', {...target, consumer: utf8(typed)}),
         consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
     };
-    return tracked && !group.rights.includes('manage') ? [claim] : [acknowledge, claim];
+    return tracked ? [claim] : [acknowledge, claim];
 }

@@ -5,11 +5,11 @@ import {$, button, fill, make} from './dom.js';
 import {whole} from './format.js';
 import {bulkActions, jobActions, pendingActions} from './job-actions.js';
 import {JobHistories, rowKey} from './job-history.js';
-import {jobRow} from './job-row.js';
-import {counted, link, loading, note, PAGE_LENGTH, render, searchAdvice} from './lists.js';
+import {identityOf, jobRow} from './job-row.js';
+import {counted, link, loading, named, note, previousPage, render, searchAdvice} from './lists.js';
 import {Poll} from './poll.js';
 import {jobCounts, STATES} from './queues.js';
-import {textOf, utf8} from './route.js';
+import {nameOf, textOf, utf8} from './route.js';
 import {go, here} from './views.js';
 
 /** A list that takes more messages to fill is not read again until the user asks. */
@@ -32,6 +32,9 @@ export class JobList {
     #request = new AbortController();
     #listing = emptyListing();
     #isLive = true;
+    /** The jobs whose rows are open, each with the URL of the list that has last shown it. @type {Map<string, string>} */
+    #opened = new Map();
+    #shownAt = '';
     /** Null until it is read. @type {GroupDetails | null} */
     #group = null;
 
@@ -69,6 +72,12 @@ export class JobList {
         this.#show();
     }
 
+    /** Forgets the previous group. */
+    reset() {
+        this.onGroup(null);
+        this.#opened.clear();
+    }
+
     #reload() {
         this.#request.abort();
         this.#request = new AbortController();
@@ -81,11 +90,11 @@ export class JobList {
         if (!this.#isLive || signal.aborted) {
             return;
         }
-        const {stream, group, state, skip, scan, text = ''} = here();
-        const lookup = text && !scan ? '1' : undefined;
+        const {stream, group, state, skip, scan, failed, text = ''} = here();
+        const lookup = text && !scan && !failed ? '1' : undefined;
         const listing = emptyListing();
         const isSlow = () => listing.examined > LIVE_LIMIT;
-        for await (const {job, ...news} of this.#source.jobs({stream, group, state, skip, lookup, text: textOf(text)}, signal)) {
+        for await (const {job, ...news} of this.#source.jobs({stream, group, state, skip, lookup, failed, text: textOf(text)}, signal)) {
             Object.assign(listing, news);
             if (job) {
                 listing.jobs.push(job);
@@ -123,8 +132,33 @@ export class JobList {
     #show() {
         const group = this.#group;
         render('job-states', group && stateTabs(group));
-        render('job-status', ...this.#status());
-        render('job-list', ...group ? titles(group).map(title => this.#section(title, group)) : []);
+        this.#keepOpen(() => render('job-list', ...group ? titles(group).map(title => this.#section(title, group)) : []));
+        render('job-status', ...this.#status(), ...this.#departures());
+    }
+
+    /** A job that changes its state gets a new row, which must be as open as the old one. @param {() => void} change */
+    #keepOpen(change) {
+        const rows = () => [...$('job-list').querySelectorAll('details')].filter(row => row.dataset.job);
+        const before = rows();
+        for (const {open, dataset: {job = ''}} of before) {
+            if (open) {
+                this.#opened.set(job, this.#shownAt);
+            } else {
+                this.#opened.delete(job);
+            }
+        }
+        change();
+        this.#shownAt = location.search;
+        rows().filter(row => !before.includes(row)).forEach(row => row.open = this.#opened.has(row.dataset.job ?? ''));
+    }
+
+    /** Links to the open jobs that this list no longer has. */
+    #departures() {
+        const {stream, group, text} = here();
+        const listed = this.#listing.jobs.map(identityOf);
+        return [...this.#opened]
+            .filter(([job, url]) => this.#listing.isDone && url === location.search && job !== text && !listed.includes(job))
+            .map(([job]) => note('The job ', named(nameOf(job)), ' has left this list. ', link({stream, group, text: job}, 'Find it')));
     }
 
     #status() {
@@ -138,12 +172,14 @@ export class JobList {
         const noun = state ? `${state} job` : 'job';
         const amount = found ? counted(found, noun) : `no ${noun}s`;
         const isEmpty = isDone && !found;
+        const isPastEnd = isDone && found > 0 && !this.#listing.jobs.length;
         return [
             make('p', {class: 'foot'},
                 text ? `Found ${amount} with ${isLookup ? 'the key or ID ' : ''}“${textOf(text)}”.` : isEmpty ? `There are ${amount}.` : '',
                 isLookup ? link({stream, group, state, text, scan: '1'}, 'Search for it as text') : '',
                 this.#isLive ? '' : quietButton('Refresh', () => this.#reload()),
                 text || state ? link({stream, group}, 'Show all jobs') : ''),
+            isPastEnd && note('This page is empty. ', link({...here(), skip: String(previousPage(Number(here().skip), found))}, `Previous ${noun}s`)),
             !!problem && make('p', {class: 'diagnosis'}, `The search is incomplete: ${problem}.`),
             !!uncovered && make('p', {class: 'diagnosis'}, `Not searched: ${uncovered}.`),
             isEmpty && !!text && searchAdvice(compactText),
@@ -161,7 +197,7 @@ export class JobList {
         const text = textOf(here().text ?? '');
         const count = this.#listing.counts[state];
         const heading = make('h3', {}, text ? `${title}: ${whole.format(count)}` : title);
-        const forAll = count > 1 ? bulkActions(this.#source, details, jobs, text) : [];
+        const forAll = count > 1 ? bulkActions(this.#source, details, jobs, {text, failed: here().failed}) : [];
         const rows = jobs.map(job => jobRow(job, details, this.#histories.of(job),
             this.#buttons(jobActions(this.#source, details, job)), this.#buttons(pendingActions(this.#source, details, job))));
         return make('div', {id: `${state}-jobs`, class: 'job-section', 'data-key': state},
@@ -191,7 +227,7 @@ function pageLinks(state, shown, count) {
     const skip = Number(route.skip ?? 0);
     const links = [];
     if (skip > 0) {
-        links.push(link({...route, skip: String(Math.max(0, skip - PAGE_LENGTH))}, `Previous ${state} jobs`));
+        links.push(link({...route, skip: String(previousPage(skip, count))}, `Previous ${state} jobs`));
     }
     if (count > skip + shown) {
         links.push(link({...route, state, skip: route.state && String(skip + shown)}, `More ${state} jobs`));

@@ -3,7 +3,7 @@
 import {make} from './dom.js';
 import {duration, moment} from './format.js';
 import {attemptList, rowKey} from './job-history.js';
-import {attemptOf, counted, isSilent, named} from './lists.js';
+import {attemptOf, counted, named} from './lists.js';
 import {fieldList, formatted, preview} from './message-row.js';
 import {shown} from './payload.js';
 
@@ -17,6 +17,9 @@ const NAME_WORDS = 4;
 
 /** @param {Words} words */
 const warning = (...words) => make('strong', {class: 'diagnosis'}, ...words);
+
+/** What a search finds the job by, also after it has moved to another stream. It is a byte string. @param {Job} job */
+export const identityOf = ({id, originalId, tracked}) => tracked ? `${tracked.serial}:${atob(tracked.key.payload)}` : originalId ?? id;
 
 /**
  * The history and the rare buttons appear when the row is open.
@@ -33,7 +36,7 @@ export function jobRow(job, group, history, buttons, rareButtons) {
     const added = job.addedMs ? ` Added at ${moment(job.addedMs)}.` : '';
     return make('li', {class: 'job', 'data-key': rowKey(job)},
         make('div', {},
-            make('details', {}, summary, trackedDetails(job), ...fieldList({...job, fields}),
+            make('details', {'data-job': identityOf(job)}, summary, trackedDetails(job), ...fieldList({...job, fields}),
                 attemptList(history, group), make('p', {class: 'delivery'}, ...rareButtons)),
             lastError(job),
             report(job),
@@ -64,9 +67,13 @@ function outcome({state, attempts, tracked}) {
         droppedFieldBytes ? ' Its fields were not kept.' : ''];
 }
 
+/** Postponing gives the attempt back, so nothing else makes a job wait for a retry before it has had one. @param {Job} job */
+const isPostponed = ({state, attempts}) => state === 'retrying' && !attempts;
+
 /** @param {Job} job */
-function lastError({error, state, hasTimedOut}) {
-    const label = hasTimedOut || state === 'running' ? 'Earlier error: ' : '';
+function lastError(job) {
+    const {error, state, hasTimedOut} = job;
+    const label = hasTimedOut || state === 'running' || isPostponed(job) ? 'Earlier error: ' : '';
     return error ? make('p', {class: 'job-error'}, label, make('bdi', {}, shown(error, 'text'))) : '';
 }
 
@@ -81,7 +88,7 @@ function situation(job, group) {
     case 'running':
         return run(job, group);
     case 'retrying':
-        return [...lastAttempt(job), ` Next is ${attemptOf(job.attempts + 1, group.policy, job.maxAttempts)}`, ...nextAttempt(job, group)];
+        return [...isPostponed(job) ? ['It was postponed.'] : lastAttempt(job), ` Next is ${attemptOf(job.attempts + 1, group.policy, job.maxAttempts)}`, ...nextAttempt(job, group)];
     case 'dead':
         return [...lastAttempt(job), job.attempts ? ` It has had ${counted(job.attempts, 'attempt')}.` : ''];
     case 'done':
@@ -93,11 +100,11 @@ function situation(job, group) {
 }
 
 /** @type {(job: Job, group: GroupDetails) => Words} */
-function run({runningMs, isRunningTimeExact, worker, attempts, maxAttempts, pending}, {policy}) {
+function run({runningMs, isRunningTimeExact, worker, attempts, maxAttempts, hasDeadWorker}, {policy}) {
     const time = `Running for ${isRunningTimeExact ? '' : 'at least '}${duration(runningMs)}`;
-    const idleMs = pending?.idleMs ?? 0;
+    const remedy = policy.redeliverMs ? 'The job stays with it until the timeout, unless you claim it.' : 'To free the job, claim it.';
     return [runningMs >= LONG_RUN_MS ? warning(time) : time, ...worker ? [' with ', named(worker)] : [], `, ${attemptOf(attempts, policy, maxAttempts)}.`,
-        isSilent(idleMs, policy) ? warning(` Its worker has been silent about it for ${duration(idleMs)}.`) : ''];
+        hasDeadWorker ? warning(` Its worker is presumed dead. ${remedy}`) : ''];
 }
 
 /** @type {(job: Job) => Words} */
@@ -118,7 +125,7 @@ function nextAttempt({dueMs}, group) {
 }
 
 /** Why a job that is due has not started. @param {GroupDetails} group */
-function obstacle({pausedSinceMs, rateLimitedUntilMs, isAtMaxPending, consumers}) {
+function obstacle({pausedSinceMs, rateLimitedUntilMs, isAtMaxPending, lacksWorker}) {
     if (pausedSinceMs) {
         return 'It waits because the queue is paused.';
     }
@@ -128,5 +135,5 @@ function obstacle({pausedSinceMs, rateLimitedUntilMs, isAtMaxPending, consumers}
     if (isAtMaxPending) {
         return 'It waits because the queue is at its limit of running jobs.';
     }
-    return consumers ? 'It waits for its turn and a free worker.' : 'It waits because the queue has no worker.';
+    return lacksWorker ? 'It waits because the queue has no live worker.' : 'It waits for its turn and a free worker.';
 }

@@ -8,9 +8,6 @@ import {here} from './views.js';
 
 export const PAGE_LENGTH = 20;
 const STALE_MS = 10_000;
-const SILENCE_MS = 30_000;
-/** The cluster records an idle worker's reads only this often. */
-const SEEN_INTERVAL_MS = 10_000;
 
 /** @type {(id: string, ...parts: (Node | false | null | undefined)[]) => void} */
 export const render = (id, ...parts) => keepFocus($(id), () => update($(id), parts.map(part => part || new Text())));
@@ -43,9 +40,6 @@ export const groupLink = ({stream, name}) => link({stream: atob(stream.payload),
 /** @param {QueueName} group */
 export const queueLink = ({stream, name}) => link({stream: atob(stream.payload), group: atob(name.payload)}, make('span', {}, named(stream), ' / ', named(name)));
 
-/** A live worker reads or renews within the queue's timeout. @type {(idleMs: number, policy: Group['policy']) => boolean} */
-export const isSilent = (idleMs, {redeliverMs}) => idleMs > Math.max(SILENCE_MS, redeliverMs) + SEEN_INTERVAL_MS;
-
 /** @param {number} ageMs */
 export const age = ageMs => ageMs ? duration(ageMs) : '–';
 
@@ -68,12 +62,15 @@ export function table(heads, rows) {
             below ?? ''))));
 }
 
+/** Where the previous page starts. The list may have shrunk by several pages. @type {(offset: number, total: number) => number} */
+export const previousPage = (offset, total) => Math.max(0, Math.min(offset - PAGE_LENGTH, Math.floor((total - 1) / PAGE_LENGTH) * PAGE_LENGTH));
+
 /** @type {(total: number, what: string) => HTMLElement | false} */
 export function pager(total, what) {
     const offset = Number(here().offset ?? 0);
     /** @type {(to: number, label: string) => HTMLElement} */
-    const page = (to, label) => link({...here(), offset: String(Math.max(0, to))}, `${label} ${what}`);
-    return (offset > 0 || total > PAGE_LENGTH) && make('p', {class: 'foot'}, offset > 0 ? page(offset - PAGE_LENGTH, 'Previous') : '',
+    const page = (to, label) => link({...here(), offset: String(to)}, `${label} ${what}`);
+    return (offset > 0 || total > PAGE_LENGTH) && make('p', {class: 'foot'}, offset > 0 ? page(previousPage(offset, total), 'Previous') : '',
         offset + PAGE_LENGTH < total ? page(offset + PAGE_LENGTH, 'More') : '');
 }
 
@@ -111,13 +108,13 @@ function holder({consumer, idleMs, deliveries, state, nextAttemptMs}, policy) {
 }
 
 /** All reasons why a group is in trouble, or null. @param {Group} group */
-export function diagnosis({troubles, oldest, retrying, lag, pending, ageMs, consumers, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull, rateLimitedUntilMs}) {
+export function diagnosis({troubles, oldest, retrying, lag, pending, ageMs, lacksWorker, deadLetters, mayHaveMoreDeadLetters, pausedSinceMs, policy, keys, undelivered, isAtMaxPending, isBacklogFull, rateLimitedUntilMs}) {
     const reasons = [
         pausedSinceMs ? [`Paused since ${dateAndTime(pausedSinceMs)}.`] : [],
         deadLetters === null && policy.deadLetters ? ['Its dead letters are unknown, because you may not read ', named(policy.deadLetters), '.'] : [],
         troubles.includes('stuck') && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest, policy), '.'] : [],
         troubles.includes('retrying') ? [`${counted(retrying, 'job')} are retrying.`] : [],
-        troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '.' : ', and no consumer.'] : [],
+        troubles.includes('behind') ? [`${counted(lag + pending - undelivered, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', lacksWorker ? ', and no live worker.' : '.'] : [],
         deadLetters && policy.deadLetters ? [`${mayHaveMoreDeadLetters ? 'At least ' : ''}${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters), '.'] : [],
         !deadLetters && mayHaveMoreDeadLetters ? ['It may have older dead letters, which queue list counts in the CLI.'] : [],
         rateLimitedUntilMs ? [`The rate limit of ${policy.rate} has room again at ${dateAndTime(rateLimitedUntilMs)}.`] : [],

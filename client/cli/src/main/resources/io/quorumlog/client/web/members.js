@@ -3,6 +3,7 @@
 import {$, arrange, button, draw, keepFocus, make, put} from './dom.js';
 import {duration, ms, whole} from './format.js';
 import {isDead, keyOf, roleOf} from './cluster.js';
+import {once, trigger} from './waiting.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster */
 /** @typedef {'lead' | 'pause' | 'resume' | 'kill' | 'restart'} Verb */
@@ -15,6 +16,9 @@ const COLUMNS = /** @type {const} */ ({
 
 /** @type {[Verb, string][]} */
 const VERBS = [['lead', 'Make leader'], ['pause', 'Pause'], ['resume', 'Resume'], ['kill', 'Kill'], ['restart', 'Restart']];
+
+/** All buttons for one node wait together, because its actions must not overlap. @param {number | null} id */
+export const nodeAction = id => `node ${id}`;
 
 /** @param {[number | null, number | null] | undefined} value */
 const pair = value => value && value[0] !== null ? `${ms(value[0])} / ${ms(value[1])}` : '–';
@@ -56,7 +60,7 @@ class MemberRow {
             this.node.append(cell);
         }
         for (const [verb, label] of VERBS) {
-            const node = button(label, () => act(verb), verb);
+            const node = trigger(nodeAction(id), button(label, () => act(verb), verb));
             node.setAttribute('aria-label', `${label}: node ${id}`);
             this.#buttons.set(verb, node);
         }
@@ -114,12 +118,11 @@ export class Members {
      * @param {number} id
      * @param {Verb} verb
      */
-    async act(id, verb) {
-        const row = this.#rows.get(id)?.node;
-        row?.setAttribute('aria-busy', 'true');
-        const reply = verb === 'lead' ? await this.#source.transfer(id) : await this.#source.node(id, verb);
-        row?.removeAttribute('aria-busy');
-        $('members-note').hidden = reply.status === 200;
-        put($('members-note'), reply.status === 200 ? '' : `Node ${id}: ${reply.text || `status ${reply.status}`}`);
+    act(id, verb) {
+        once(nodeAction(id), async () => {
+            const reply = verb === 'lead' ? await this.#source.transfer(id) : await this.#source.node(id, verb);
+            $('members-note').hidden = reply.status === 200;
+            put($('members-note'), reply.status === 200 ? '' : `Node ${id}: ${reply.text || `status ${reply.status}`}`);
+        });
     }
 }

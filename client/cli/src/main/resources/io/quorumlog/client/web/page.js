@@ -22,6 +22,7 @@ import {Queues} from './queues.js';
 import {StreamView} from './stream.js';
 import {Streams} from './streams.js';
 import {showViews} from './views.js';
+import {trigger} from './waiting.js';
 
 /** @typedef {import('./election.js').Election} Election */
 
@@ -70,12 +71,14 @@ export class Page {
         const machines = machinePoll(source);
         const stream = new StreamView(source);
         const group = new GroupView(source);
-        composer('first-add', source, () => utf8($('first-stream', HTMLInputElement).value), () => {
+        composer('first-add', source, () => utf8($('first-stream', HTMLInputElement).value.trim()), () => {
             this.#cluster?.followers.forEach(m => this.#send(m.id, 'own'));
             streams.summary.now();
         });
+        // A double click that opens the dialog must not also confirm it.
+        trigger('confirm', $('confirm-yes'));
         showViews({
-            cluster() {}, log() {}, queues: () => queues.open(), streams: () => streams.open(), machines: () => machines.now(),
+            cluster() {}, log: () => this.#entries.open(), queues: () => queues.open(), streams: () => streams.open(), machines: () => machines.now(),
             stream: () => stream.open(), group: () => group.open(),
         });
         setInterval(() => this.#batches(), BATCHES_MS);

@@ -229,12 +229,12 @@ export class Source {
         return this.#poll(`scheduled?${parameters(query)}`);
     }
 
-    /** @param {Route} query @returns {Promise<GroupPage | Problem>} */
+    /** @param {Route} query @returns {Promise<GroupPage | Gone | Problem>} */
     groups(query) {
         return this.#poll(`groups?${parameters(query)}`);
     }
 
-    /** @param {Route} query @returns {Promise<GroupDetails | Problem>} */
+    /** @param {Route} query @returns {Promise<GroupDetails | Gone | Problem>} */
     group(query) {
         return this.#poll(`group?${parameters(query)}`);
     }
@@ -255,7 +255,7 @@ export class Source {
     }
 
     /**
-     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'pause' | 'resume' | 'purge' | 'change-job'
+     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue' | 'pause' | 'resume' | 'purge' | 'change-job' | 'cancel-job'
      *     | 'run-scheduled' | 'cancel-scheduled' | 'create-group' | 'delete-group' | 'delete-message' | 'delete-stream'} action
      * @param {Route} query
      * @param {string} [body]

@@ -2,7 +2,9 @@
 
 import {$, button, keepFocus, put} from './dom.js';
 import {duration, took} from './format.js';
-import {isDead} from './cluster.js';
+import {isDead, keyOf} from './cluster.js';
+import {nodeAction} from './members.js';
+import {trigger} from './waiting.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster */
 /** @typedef {import('./election.js').Election} Election */
@@ -11,11 +13,17 @@ import {isDead} from './cluster.js';
 /** So long an election is news. */
 const FRESH_MS = 600_000;
 
-/** @typedef {{label: string, action: () => void}} Offer */
+/** @typedef {{label: string, action: () => void, node?: number | null}} Offer */
 /** @typedef {{text: string, more: string, offers: Offer[]}} Told */
 
 /** @param {number} age in ms */
 const ago = age => age < 5000 ? 'just now' : `${duration(age)} ago`;
+
+/** @param {Member[]} silent */
+function notResponding(silent) {
+    const names = new Intl.ListFormat('en').format(silent.map(m => String(keyOf(m))));
+    return silent.length > 1 ? `Nodes ${names} are not responding. ` : names && `Node ${names} is not responding. `;
+}
 
 export class Story {
     #watch;
@@ -65,21 +73,22 @@ export class Story {
         }
         if (!leader) {
             return {
-                text: spare < 0 ? `${majority} of ${voters.length} ${learners.length ? 'voters' : 'members'} must be reachable to elect a leader.`
-                    : 'The members are electing a leader.',
+                text: notResponding(cluster.silent) + (spare < 0
+                    ? `${majority} of ${voters.length} ${learners.length ? 'voters' : 'members'} must be reachable to elect a leader.`
+                    : 'The members are electing a leader.'),
                 more: 'No committed entries are lost. Until there is a leader, streams can be neither read nor changed.', offers: revive,
             };
         }
-        if (silent.length && newest && age < FRESH_MS) {
-            const fell = silent.some(m => m.id === newest.old) ? `Node ${newest.old} stopped responding. ` : '';
-            return {text: `${fell}Node ${newest.winner} was elected in ${took(newest.micros)}.`, more: 'No committed entries were lost.', offers: [watch, ...revive]};
+        if (newest && age < FRESH_MS && silent.some(m => m.id === newest.failedLeader)) {
+            const others = notResponding(cluster.silent.filter(m => m.id !== newest.failedLeader));
+            return {
+                text: `${others}Node ${newest.failedLeader} stopped responding. Node ${newest.winner} was elected in ${took(newest.micros)}.`,
+                more: 'No committed entries were lost.', offers: [watch, ...revive],
+            };
         }
         if (silent.length) {
-            return {
-                text: silent.length === 1 ? `Node ${silent[0].id} is not responding. The cluster continues without it.`
-                    : `Nodes ${silent.map(m => m.id).join(' and ')} are not responding. The cluster continues without them.`,
-                more: spare === 0 ? 'If one more node fails, appends will stop.' : '', offers: revive,
-            };
+            const outlook = spare < 0 ? '' : `The cluster continues without ${cluster.silent.length > 1 ? 'them' : 'it'}.`;
+            return {text: notResponding(cluster.silent) + outlook, more: spare === 0 ? 'If one more node fails, appends will stop.' : '', offers: revive};
         }
         if (learners.length) {
             return {
@@ -87,7 +96,7 @@ export class Story {
                 more: 'A learner becomes a voter once it has caught up. Until then it does not count toward the majority.', offers: revive,
             };
         }
-        const kill = isDemo ? [{label: `Kill node ${leader.id}`, action: () => this.#act(leader.id, 'kill')}] : [];
+        const kill = isDemo ? [{label: `Kill node ${leader.id}`, node: leader.id, action: () => this.#act(leader.id, 'kill')}] : [];
         const invite = isDemo && voters.length > 2 ? 'Kill it and watch the others elect a new leader.' : '';
         const changeAge = change ? Date.now() - change.micros / 1000 : Infinity;
         if (change && changeAge < Math.min(age, FRESH_MS)) {
@@ -104,7 +113,7 @@ export class Story {
     /** @param {Member} m @returns {Offer} */
     #revive(m) {
         const verb = isDead(m) ? 'restart' : 'resume';
-        return {label: `${isDead(m) ? 'Restart' : 'Resume'} node ${m.id}`, action: () => m.id !== null && this.#act(m.id, verb)};
+        return {label: `${isDead(m) ? 'Restart' : 'Resume'} node ${m.id}`, node: m.id, action: () => m.id !== null && this.#act(m.id, verb)};
     }
 
     /**
@@ -117,7 +126,10 @@ export class Story {
         const key = `${isNews} ${offers.map(offer => offer.label).join()}`;
         if (this.#offered !== key) {
             this.#offered = key;
-            const buttons = offers.map(({label, action}, i) => button(label, action, i === 0 && isNews ? 'primary' : ''));
+            const buttons = offers.map(({label, action, node}, i) => {
+                const offer = button(label, action, i === 0 && isNews ? 'primary' : '');
+                return node ? trigger(nodeAction(node), offer) : offer;
+            });
             keepFocus($('story'), () => $('story-buttons').replaceChildren(...buttons));
         }
     }

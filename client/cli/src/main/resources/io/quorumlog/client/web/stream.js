@@ -8,7 +8,7 @@ import {dateAndTime, duration, whole} from './format.js';
 import {age, counted, diagnosis, groupLink, link, loading, named, note, pager, queueLink, render, searchAdvice, streamLink, table} from './lists.js';
 import {messageRow} from './message-row.js';
 import {shown} from './payload.js';
-import {idOf} from './place.js';
+import {idOf, onJump} from './place.js';
 import {Poll} from './poll.js';
 import {nameOf, textOf, utf8} from './route.js';
 import {go, here} from './views.js';
@@ -33,10 +33,7 @@ export class StreamView {
         this.#source = source;
         this.#groups = new Poll($('stream-view'), () => source.groups({stream: this.#stream, offset: here().offset}), page => this.#showSettings(page));
         this.#messages = new Poll($('stream-view'), () => this.#load(), page => this.#show(page), LIVE_PAUSE_MS);
-        composer('stream-add', source, () => this.#stream ?? '', () => this.#refresh());
-        $('message-search').addEventListener('submit', event => {
-            event.preventDefault();
-            const text = this.#typed.value.trim();
+        onJump(this.#typed, text => {
             // A plain number is more often an order number than a message ID.
             const from = NUMBER.test(text) ? undefined : idOf(text, Date.now());
             go({stream: this.#stream, from, text: utf8(text) || undefined});
@@ -47,7 +44,9 @@ export class StreamView {
         const {stream = '', text = ''} = here();
         if (this.#stream !== stream) {
             this.#settings = null;
+            $('stream-view').classList.remove('gone');
             $('stream-add').hidden = true;
+            composer('stream-add', this.#source, () => stream, () => this.#refresh());
             ['stream-actions', 'stream-state', 'group-create'].forEach(id => render(id));
             ['group-list', 'message-list'].forEach(id => render(id, loading()));
         }
@@ -64,7 +63,7 @@ export class StreamView {
 
     /** @param {Right} right */
     #may(right) {
-        return !!this.#settings && !this.#settings.isProtected && this.#settings.rights.includes(right);
+        return !!this.#settings && !this.#settings.isReadOnly && this.#settings.rights.includes(right);
     }
 
     /** A requeue deletes the dead letter, and adds to its stream or changes its group. @param {Message} message */
@@ -72,8 +71,16 @@ export class StreamView {
         return !!origin && this.#may('trim') && origin.rights.includes('read') && (origin.rights.includes('add') || origin.rights.includes('consume'));
     }
 
-    /** @param {GroupPage | Problem} page */
+    /** @param {GroupPage | Gone | Problem} page */
     #showSettings(page) {
+        $('stream-view').classList.toggle('gone', 'isGone' in page);
+        if ('isGone' in page) {
+            this.#settings = this.#kept = null;
+            $('stream-add').hidden = true;
+            ['stream-actions', 'group-create'].forEach(id => render(id));
+            render('stream-state', make('p', {class: 'diagnosis'}, 'This stream is gone, or has not had its first message yet.'));
+            return;
+        }
         showGroups(page);
         if ('problem' in page) {
             return;
@@ -99,7 +106,7 @@ export class StreamView {
             verb: 'Requeue', noun: 'dead letters',
             consequence: 'Each returns to its group, and is deleted here. No other group gets it.',
         })), this.#may('manage') && actionButton({
-            verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed.trim() === 'delete' ? '' : 'Type the word delete.',
+            verb: 'Delete', subject: 'this stream', label: 'Delete this stream', input: 'Type delete to confirm', check: typed => typed === 'delete' ? '' : 'Type the word delete.',
             consequence: `All its messages and consumer groups are lost, and its settings end, except for SCHEDULE. Only a backup can bring them back.${trackingLoss(this.#settings)}`,
             run: () => this.#source.change('delete-stream', {stream}),
         }, isDone => isDone ? go({view: 'streams'}) : this.#refresh()));
@@ -153,7 +160,7 @@ export class StreamView {
             make('p', {class: 'foot'}, state, from && text ? link({stream, text}, 'Search for it as text') : '',
                 !from && text && NUMBER.test(text) ? link({stream, from: text}, 'Jump to it as an ID') : '',
                 from || to || text ? link({stream}, 'Follow live') : messages.length ? link({stream, to: messages[0].id}, 'Pause') : ''),
-            messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#row(message))) : (!text || !!from) && note('There are no messages.'),
+            messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#row(message))) : (!text || !!from) && note(from || to ? 'This page is empty.' : 'There are no messages.'),
             !messages.length && !!text && !from && searchAdvice(page.compactText),
             next !== null && make('p', {class: 'foot'}, from ? link({stream, from: next}, 'Newer messages') : link({stream, text, to: next}, 'Older messages')));
     }
@@ -204,11 +211,11 @@ function trackingLoss(page) {
 }
 
 /** @param {GroupPage} page */
-function inWords({length, isProtected, maxAgeMs, expiresInMs, idmp, trimAcked, keepLast, schedule, tracking, outcomesOf}) {
+function inWords({length, isReadOnly, maxAgeMs, expiresInMs, idmp, trimAcked, keepLast, schedule, tracking, outcomesOf}) {
     const state = make('p', {class: 'more'}, `${counted(length, 'message')}.`,
         ...outcomesOf ? [' They are the done and canceled jobs of the queue ', queueLink(outcomesOf), '.'] : [],
-        ...isProtected ? [' The stream is protected, so only its library changes it. See ', link({view: 'machines'}, 'state machines and elections'), '.'] : [],
-        !isProtected && !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && keepLast === undefined && !schedule ? ' No setting removes them.' : '',
+        ...isReadOnly ? [' The stream is read-only here, because only its library may change it. See ', link({view: 'machines'}, 'state machines and elections'), '.'] : [],
+        !isReadOnly && !maxAgeMs && expiresInMs === undefined && trimAcked === undefined && keepLast === undefined && !schedule ? ' No setting removes them.' : '',
         maxAgeMs ? ` MAXAGE deletes them after ${duration(maxAgeMs)}.` : '',
         trimAcked === undefined ? '' : ` TRIMACKED deletes them once every group has acknowledged them${trimAcked ? `, and keeps at least ${trimAcked}` : ''}.`,
         keepLast === undefined ? '' : ` KEEPLAST keeps only the newest ${counted(keepLast, 'message')}, and those that a group still needs.`,

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -40,12 +41,18 @@ class PurgeTest {
                     "1-0",
                     "groups",
                     1),
+            "XINFO WAITING",
+            array("ready", 5, "in-flight", 1, "retrying", 2, "delayed-retries", 1, "exhausted", 1, "paused-since", 1),
             PENDING,
             "*6\r\n" + array("1-0", "c", 9000, 1, "in-flight", 0) + array("2-0", "c", 9000, 1, "retrying", 0)
                     + array("3-0", "", -1, 1, "delayed", 0) + array("4-0", "", -1, 0, "waiting-for-key", 0)
                     + array("5-0", "", -1, 0, "ready", 0) + array("6-0", "c", 9000, 5, "exhausted", 0)));
+    private volatile Runnable onSkip = () -> {};
     private final FakeNode node = new FakeNode().script((words, session) -> {
         final boolean isScripted = words.get(0).startsWith("X");
+        if (words.contains("SETID")) {
+            onSkip.run();
+        }
         if (isScripted) {
             session.reply(replies.getOrDefault(words.get(0) + " " + words.get(1), ":1\r\n"));
         }
@@ -77,7 +84,7 @@ class PurgeTest {
 
     @Test
     void keepsWhatTheServerCallsInFlightOrExhausted() {
-        assertFalse(queue.purge());
+        assertEquals(new QueueActions.Purged(7, true, false), queue.purge());
         assertEquals(
                 List.of(
                         "XGROUP PAUSE q g",
@@ -88,9 +95,16 @@ class PurgeTest {
     }
 
     @Test
+    void countIsALowerBoundIfJobsArriveMeanwhile() {
+        onSkip = () -> replies.compute(
+                "XINFO STREAM", (_, info) -> Objects.requireNonNull(info).replace(":6", ":8"));
+        assertEquals("dropped at least 7 jobs", queue.purge().text());
+    }
+
+    @Test
     void pausedGroupStaysPaused() {
         replies.put("XGROUP PAUSE", ":0\r\n");
-        assertTrue(queue.purge());
+        assertTrue(queue.purge().isPaused());
         assertFalse(changes().contains("XGROUP RESUME q g"));
     }
 

@@ -146,7 +146,7 @@ public final class QueueCommand {
                             : subject + (pauses ? " was paused already" : " was not paused"));
             return;
         }
-        final GroupCounts counts = reader.counts(group);
+        final GroupCounts counts = reader.counts(name);
         final String jobs = counts.ready() + " ready and " + counts.retrying() + " retrying jobs of " + subject;
         if (TrackedJobs.of(session.client(), stream, name) != null) {
             session.errors()
@@ -155,7 +155,7 @@ public final class QueueCommand {
         if (!options.has(Confirmation.YES) && !session.confirmation().ask("Drop the " + jobs + "?")) {
             throw new CommandFailure("nothing was dropped; to drop the " + jobs + ", add " + Confirmation.YES);
         }
-        final boolean isPaused = actions.purge();
+        final boolean isPaused = actions.purge().isPaused();
         printer.line("purged " + subject + "; running, scheduled and dead jobs remain");
         if (isPaused) {
             printer.flush();
