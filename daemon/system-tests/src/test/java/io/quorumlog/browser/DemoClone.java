@@ -107,6 +107,40 @@ final class DemoClone implements AutoCloseable {
         }
     }
 
+    /** Kills a node while the paused console waits for its reply, to a read or to a change. */
+    void killDuringRequest(final int member) throws IOException {
+        final Path pid = directory.resolve("data/node-" + member + "/pid");
+        final ProcessHandle node =
+                ProcessHandle.of(Long.parseLong(read(pid).strip())).orElseThrow();
+        signal(node.pid(), "kill -STOP $0");
+        try {
+            stepConsole();
+        } finally {
+            node.destroyForcibly();
+            node.onExit().join();
+        }
+    }
+
+    void pauseConsole() throws IOException {
+        signal(console.pid(), "kill -STOP $0");
+    }
+
+    /** Lets the paused console run for a moment. */
+    void stepConsole() throws IOException {
+        signal(console.pid(), "kill -CONT $0; sleep 0.01; kill -STOP $0");
+    }
+
+    void resumeConsole() throws IOException {
+        signal(console.pid(), "kill -CONT $0");
+    }
+
+    private static void signal(final long pid, final String script) throws IOException {
+        final Process shell = new ProcessBuilder("sh", "-c", script, Long.toString(pid)).start();
+        if (shell.onExit().join().exitValue() != 0) {
+            throw new AssertionError(script + " has failed");
+        }
+    }
+
     void killConsole() {
         console.destroyForcibly().onExit().join();
     }
