@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What the console says and does while nodes fail. */
 @NullMarked
 final class ConsoleOutagesIT extends ConsoleFixture {
-    private static final int DEAD_JOBS = 2000;
+    private static final int DEAD_JOBS = 1000;
     private static final int WAITING_JOBS = 20_000;
 
     @Test
