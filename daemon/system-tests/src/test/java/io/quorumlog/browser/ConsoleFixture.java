@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -213,6 +214,7 @@ abstract class ConsoleFixture {
     }
 
     /** What axe-core finds wrong. */
+    @Nullable
     Object judged(final String options) {
         return page.evaluate("async () => (await axe.run(" + options + ")).violations"
                 + ".map(found => found.id + ': ' + found.nodes.map(node => node.target).join(', '))");

@@ -102,9 +102,8 @@ final class ConsoleJobsIT extends ConsoleFixture {
         assertThat(page.locator("#ready-jobs")).containsText("a free worker");
 
         assertThat(page.locator("#consumer-list"))
-                .containsText(
-                        "Presumed dead",
-                        new LocatorAssertions.ContainsTextOptions().setTimeout(ProcessCluster.PATIENCE.toMillis()));
+                .containsText("Presumed dead", new LocatorAssertions.ContainsTextOptions().setTimeout((double)
+                                ProcessCluster.PATIENCE.toMillis()));
 
         assertThat(page.locator("#ready-jobs")).containsText("the queue has no live worker");
         assertThat(page.locator("#group-state")).containsText("and no live worker");

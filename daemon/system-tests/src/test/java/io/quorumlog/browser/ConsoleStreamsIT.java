@@ -241,7 +241,7 @@ final class ConsoleStreamsIT extends ConsoleFixture {
         assertThat(page.locator("#entries .entry").first()).containsText("find me");
         final Locator time = page.locator("#entries time").first();
         final long atMs = Instant.parse(time.getAttribute("datetime")).toEpochMilli();
-        enter("#jump-to", time.textContent());
+        enter("#jump-to", time.innerText());
         assertThat(page).hasURL(Pattern.compile("at=" + atMs));
         assertThat(page.locator("#entries")).containsText("find me");
         assertRefusesFebruary30("#jump-to");
