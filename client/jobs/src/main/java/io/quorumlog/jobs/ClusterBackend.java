@@ -148,7 +148,7 @@ final class ClusterBackend implements Backend {
                 jobs.link.retry(() -> jobs.link.call("XINFO", "CONSUMERS", queue, jobs.setup.group(queue, group)));
         return Replies.list(consumers).stream()
                 .map(Replies::map)
-                .filter(consumer -> Replies.number(consumer.get("idle")) < Presence.LISTED_FOR.toMillis())
+                .filter(consumer -> WorkerInfo.isLive(Replies.number(consumer.get("idle"))))
                 .map(consumer ->
                         new WorkerInfo(Replies.text(consumer.get("name")), Replies.number(consumer.get("pending"))))
                 .sorted(Comparator.comparing(WorkerInfo::name))

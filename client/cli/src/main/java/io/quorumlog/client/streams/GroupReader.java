@@ -9,6 +9,7 @@ import static io.quorumlog.client.streams.StreamReplies.value;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.WorkerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +26,9 @@ public final class GroupReader {
     /** A consumer, which is idle since its last request. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Consumer(byte[] name, long pending, long idleMs) {
-        private static final long LIVE_FOR_MS = 30_000;
-
         /** Whether the job libraries list it as a worker. */
         public boolean isLive() {
-            return idleMs < LIVE_FOR_MS;
+            return WorkerInfo.isLive(idleMs);
         }
     }
 
