@@ -31,16 +31,15 @@ record Outage(Supplier<List<ClusterWatch.Row>> members) {
                 members.get().stream().filter(row -> !row.isLearner()).toList();
         final List<ClusterWatch.Row> responding =
                 voters.stream().filter(ClusterWatch.Row::answers).toList();
-        if (responding.isEmpty()) {
+        // A leader proves a majority, even if the console reaches only one node, as through a tunnel.
+        if (responding.isEmpty()
+                || responding.stream().anyMatch(row -> row.state().status().number("leader_id") != 0)) {
             return Optional.empty();
         }
         if (2 * responding.size() <= voters.size()) {
             return Optional.of("the cluster has no majority, with only %d of %d voters responding"
                     .formatted(responding.size(), voters.size()));
         }
-        return responding.stream()
-                        .anyMatch(row -> row.state().status().text("role").equals("leader"))
-                ? Optional.empty()
-                : Optional.of("the nodes that respond reach no leader, which needs a majority of the members");
+        return Optional.of("the nodes that respond reach no leader, which needs a majority of the members");
     }
 }
