@@ -83,6 +83,7 @@ final class ConsoleJobsIT extends ConsoleFixture {
         run("XJOBADD q job FIELDS k v");
         visit(QUEUE);
         button("Cancel job job").click();
+        assertThat(page.locator("#confirm button")).hasText(new String[] {"Keep job", "Cancel job"});
 
         take("w", 1);
         page.locator("#confirm-yes").click();

@@ -45,6 +45,7 @@ function ask({verb, subject, consequence, input, check, preview, prepare}, send)
     put($('confirm-text'), consequence);
     put($('confirm-label'), input ?? '');
     put($('confirm-yes'), verb);
+    put($('confirm-no'), verb === 'Cancel job' ? 'Keep job' : 'Cancel');
     field.hidden = field.disabled = !input;
     field.value = '';
     field.setCustomValidity('');
