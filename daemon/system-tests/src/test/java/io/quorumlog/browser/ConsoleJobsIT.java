@@ -135,6 +135,27 @@ final class ConsoleJobsIT extends ConsoleFixture {
     }
 
     @Test
+    void claimIsNeitherAFailedAttemptNorAPostponement() {
+        createQueue(POLICY);
+        addJobs(2);
+        take("crashed", 2);
+        visit(QUEUE);
+        for (final int row : List.of(0, 1)) {
+            page.locator("#running-jobs summary").nth(row).click();
+            button("Claim " + (row + 1) + "-0").click();
+            enter("#confirm-input", "rescuer");
+            assertThat(page.locator("#running-jobs .job").nth(row)).containsText("with rescuer");
+        }
+
+        confirm("Dead-letter 1-0");
+        assertThat(page.locator("#dead-jobs .job")).hasCount(1);
+        assertEquals(List.of(), StreamReplies.array(client.command("XINFO", "FAILURES", "q", "g", "1-0"), 0));
+
+        run("XGROUP POLICY q g REDELIVER 1 MAXDELIVER 20 DEADLETTER q:dead");
+        assertThat(page.locator("#retrying-jobs .job")).containsText("It timed out with rescuer");
+    }
+
+    @Test
     void timeoutsAndPostponementsAreNoUnknownErrors() {
         createQueue("REDELIVER 1 MAXDELIVER 1");
         addJobs(1);

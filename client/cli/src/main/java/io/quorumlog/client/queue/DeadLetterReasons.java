@@ -48,9 +48,14 @@ final class DeadLetterReasons {
     }
 
     private static byte @Nullable [] reasonOf(final @Nullable Job job) {
-        if (job != null && job.hasTimedOut()) {
+        if (job != null && (job.hasTimedOut() || isOnlyClaimed(job))) {
             return null;
         }
         return job == null || job.error == null || job.error.length == 0 ? NO_KNOWN_ERROR : job.error;
+    }
+
+    /** A reason would be recorded as the error of an attempt that has never started. */
+    private static boolean isOnlyClaimed(final Job job) {
+        return job.state == JobState.RUNNING && job.attempts == 0;
     }
 }

@@ -67,8 +67,8 @@ function outcome({state, attempts, tracked}) {
         droppedFieldBytes ? ' Its fields were not kept.' : ''];
 }
 
-/** Postponing gives the attempt back, so nothing else makes a job wait for a retry before it has had one. @param {Job} job */
-const isPostponed = ({state, attempts}) => state === 'retrying' && !attempts;
+/** A job waits for a retry without having had an attempt only after a postponement, or if a claim has timed out. @param {Job} job */
+const isPostponed = ({state, attempts, hasTimedOut}) => state === 'retrying' && !attempts && !hasTimedOut;
 
 /** @param {Job} job */
 function lastError(job) {
