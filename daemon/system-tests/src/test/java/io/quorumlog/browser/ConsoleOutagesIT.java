@@ -88,8 +88,10 @@ final class ConsoleOutagesIT extends ConsoleFixture {
 
         link("Log").click();
         enter("#jump-to", "before");
+        final List<Route> held = hold("/append");
         enter("#message", "during the outage");
         assertWaits(button("Append"));
+        awaitFirst(held).resume();
 
         for (final Locator error : List.of(
                 page.locator("#answer"),

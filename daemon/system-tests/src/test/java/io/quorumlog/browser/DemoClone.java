@@ -125,9 +125,9 @@ final class DemoClone implements AutoCloseable {
         signal(console.pid(), "kill -STOP $0");
     }
 
-    /** Lets the paused console run for a moment. */
+    /** Lets the paused console run for a moment. The timer starts first, because starting a process can take long. */
     void stepConsole() throws IOException {
-        signal(console.pid(), "kill -CONT $0; sleep 0.01; kill -STOP $0");
+        signal(console.pid(), "sleep 0.01 & kill -CONT $0; wait; kill -STOP $0");
     }
 
     void resumeConsole() throws IOException {
