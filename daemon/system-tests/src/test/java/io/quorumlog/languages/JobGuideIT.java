@@ -177,21 +177,26 @@ class JobGuideIT {
                 .filter(line -> line.startsWith("scripts/client "))
                 .toList();
         type(commands.get(0));
-        call("XADD mail 1 to ada");
-        call("XADD mail 2 to bob");
-        call("XADD mail 3 to eve");
+        // The IDs are generated, as a library's are. A dead job with a counter needs its original, which a low disk
+        // removes.
+        final String ada = call("XADD mail * to ada");
+        final String bob = call("XADD mail * to bob");
+        final String eve = call("XADD mail * to eve");
         call("XREADGROUP GROUP workers alice STREAMS mail >");
-        call("XNACK mail workers FAIL IDS 1 1 DELAY 3600000 REASON timeout");
-        call("XNACK mail workers FATAL IDS 1 3 REASON unknown");
+        call("XNACK mail workers FAIL IDS 1 " + ada + " DELAY 3600000 REASON timeout");
+        call("XNACK mail workers FATAL IDS 1 " + eve + " REASON unknown");
         try (RespClient client = cluster.client(1)) {
-            client.call("XNACK", "mail", "workers", "FATAL", "IDS", "1", "2", "REASON", "mailbox is full");
+            client.call("XNACK", "mail", "workers", "FATAL", "IDS", "1", bob, "REASON", "mailbox is full");
         }
 
-        final String output = commands.stream().skip(1).map(this::type).collect(Collectors.joining("\n"));
+        final String output = commands.stream()
+                .skip(1)
+                .map(line -> type(line.replace("--id 1-0", "--id " + ada)))
+                .collect(Collectors.joining("\n"));
 
         assertTrue(output.contains("mail\tworkers\t0\t0\t1\t0\t2\tactive"), output);
         assertTrue(
-                Pattern.compile("(?m)^retrying\t1-0\t.*\ttimeout\t")
+                Pattern.compile("(?m)^retrying\t" + ada + "\t.*\ttimeout\t")
                         .matcher(output)
                         .find(),
                 output);
