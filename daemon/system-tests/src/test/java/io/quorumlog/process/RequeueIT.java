@@ -121,6 +121,26 @@ final class RequeueIT {
         assertEquals(0, left, refusals::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void letterAmongCountersStaysAndSaysThatItsOriginalIsGone(final boolean hasTwoGroups) {
+        call("XCFGSET q MAXAGE 0");
+        if (hasTwoGroups) {
+            addSecondGroup();
+        }
+        call("XADD q 7 f v");
+        assertEquals(1, receive());
+        call("XNACK q g FATAL IDS 1 7");
+        call("XDEL q 7");
+
+        assertEquals(1, requeue());
+
+        assertEquals(1L, call("XLEN dead"));
+        final String refusal = refusals.getFirst();
+        assertTrue(refusal.contains("the original 7-0 is no longer in the stream"), refusal);
+        assertTrue(refusal.contains("are counters") && refusal.contains("requeue --to"), refusal);
+    }
+
     @Test
     void letterStaysIfItsOriginalIsRemovedBetweenThePlanAndTheTransaction() {
         addSecondGroup();

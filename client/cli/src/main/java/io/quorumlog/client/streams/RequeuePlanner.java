@@ -145,6 +145,7 @@ final class RequeuePlanner {
         }
         // A copy is the last message that a trim removes, so it is the better choice if no other group gets it.
         if (letter.id().isTime() && groups.size() <= 1) {
+            requireTimeIds(stream, "dead letter " + message.id() + " would return as a copy");
             return copy(message.id(), letter, stream);
         }
         final String obstacle = hasGroup ? obstacleToOriginal(stream, letter) : quoted(stream) + " lacks its group";
@@ -152,14 +153,14 @@ final class RequeuePlanner {
             final byte[][] release = release(stream, letter);
             return new Move(message.id(), stream, release, letter.id(), expiresInMs(stream, letter));
         }
-        final Move copy = copy(message.id(), letter, stream);
+        final String needsCopy = "dead letter " + message.id() + " can return only as a copy, because " + obstacle;
+        requireTimeIds(stream, needsCopy);
         if (groups.size() > 1 && !options.mayReachAllGroups()) {
-            throw new StreamException("dead letter " + message.id() + " can return only as a copy, because " + obstacle
-                    + ". All " + groups.size()
+            throw new StreamException(needsCopy + ". All " + groups.size()
                     + " groups of the stream would get that; use requeue --to with a retry stream that only its group reads, or allow"
                     + " it with requeue --all-groups");
         }
-        return copy;
+        return copy(message.id(), letter, stream);
     }
 
     /** After a reset or an earlier requeue, the original can be with a worker again, from which FORCE would take it. */
@@ -232,11 +233,21 @@ final class RequeuePlanner {
         return letter.id().ms() + maxAgeMs - StreamReplies.timeMs(askOnce("TIME"));
     }
 
-    private Move copy(final MessageId id, final DeadLetter letter, final byte[] stream) {
-        if (!withTimeIds.contains(ByteBuffer.wrap(stream))) {
-            new StreamActions(client).requireTimeIds(stream);
-            withTimeIds.add(ByteBuffer.wrap(stream));
+    /** Among counters, the generated ID of a copy would block the producer's next one. */
+    private void requireTimeIds(final byte[] stream, final String needsCopy) {
+        if (withTimeIds.contains(ByteBuffer.wrap(stream))) {
+            return;
         }
+        final MessageId counter = new StreamActions(client).lastCounter(stream);
+        if (counter != null) {
+            throw new StreamException(
+                    needsCopy + ". But the IDs of " + quoted(stream) + ", such as " + counter
+                            + ", are counters; add the job again with xadd and the next ID, or use requeue --to with another stream");
+        }
+        withTimeIds.add(ByteBuffer.wrap(stream));
+    }
+
+    private Move copy(final MessageId id, final DeadLetter letter, final byte[] stream) {
         // Dead letters of two streams can have the same IDs, and share a target.
         final String idempotentId =
                 id + "/" + letter.id() + "/" + HexFormat.of().formatHex(deadLetters);

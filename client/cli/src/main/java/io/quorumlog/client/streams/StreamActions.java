@@ -6,6 +6,7 @@ import static io.quorumlog.client.streams.StreamReplies.words;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The changes that an operator makes, in the CLI or the console. Each throws a {@link StreamException} if it is refused. */
 public final class StreamActions {
@@ -49,10 +50,17 @@ public final class StreamActions {
 
     /** Among counters, a generated ID would block the producer's next one, and any time would mean the end. */
     public void requireTimeIds(byte[] stream) {
-        StreamInfo info = new StreamReader(client, stream).info();
-        if (info != null && !info.lastId().isTime() && !info.lastId().equals(MessageId.ZERO)) {
+        final MessageId counter = lastCounter(stream);
+        if (counter != null) {
             throw new StreamException(
-                    "the stream's IDs, such as " + info.lastId() + ", are not times; use xadd or seek with an ID");
+                    "the stream's IDs, such as " + counter + ", are not times; use xadd or seek with an ID");
         }
+    }
+
+    /** The stream's last ID, if that is a counter. */
+    @Nullable
+    MessageId lastCounter(final byte[] stream) {
+        final StreamInfo info = new StreamReader(client, stream).info();
+        return info == null || info.lastId().isTime() || info.lastId().equals(MessageId.ZERO) ? null : info.lastId();
     }
 }
