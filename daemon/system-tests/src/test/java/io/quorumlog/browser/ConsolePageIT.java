@@ -774,6 +774,7 @@ final class ConsolePageIT extends ConsoleFixture {
         open(new Browser.NewContextOptions().setViewportSize(1280, 900), JUDGE);
         link("q:outcomes").click();
         assertThat(page.locator("#stream-state")).containsText("done and canceled jobs of the queue q / g.");
+        assertThat(page.locator("#stream-add")).isHidden();
         link("q / g").click();
         enter("#job-query", "<i>export-17");
         assertThat(page.locator("#job-status")).containsText("Found 1 job with the key or ID");

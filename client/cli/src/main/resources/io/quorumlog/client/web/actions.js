@@ -9,6 +9,7 @@ import {once, trigger} from './waiting.js';
  * @property {string} verb
  * @property {string} subject
  * @property {string} [label] of its button, if that is not the verb
+ * @property {string} [dismissal] the label of the button that closes its dialog, if that is not "Cancel"
  * @property {string} consequence
  * @property {boolean} [isHarmless]
  * @property {string} [input] the label of a text that it needs, which it gets without surrounding spaces
@@ -38,14 +39,14 @@ export function actionButton(action, refresh) {
 }
 
 /** @type {(action: Action, send: (typed: string) => void) => void} */
-function ask({verb, subject, consequence, input, check, preview, prepare}, send) {
+function ask({verb, subject, dismissal = 'Cancel', consequence, input, check, preview, prepare}, send) {
     const dialog = $('confirm', HTMLDialogElement);
     const field = $('confirm-input', HTMLInputElement);
     put($('confirm-title'), `${verb} ${subject}?`);
     put($('confirm-text'), consequence);
     put($('confirm-label'), input ?? '');
     put($('confirm-yes'), verb);
-    put($('confirm-no'), verb === 'Cancel job' ? 'Keep job' : 'Cancel');
+    put($('confirm-no'), dismissal);
     field.hidden = field.disabled = !input;
     field.value = '';
     field.setCustomValidity('');

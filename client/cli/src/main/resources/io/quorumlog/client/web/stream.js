@@ -88,7 +88,7 @@ export class StreamView {
         const changesList = !this.#settings || !this.#settings.schedule !== !page.schedule;
         this.#settings = page;
         this.#typed.placeholder = page.schedule?.keyField ? 'Key, text, ID or time' : 'Text, ID or time';
-        $('stream-add').hidden = !this.#may('add');
+        $('stream-add').hidden = !this.#may('add') || !!page.outcomesOf;
         render('group-create', this.#may('consume') && !page.schedule && this.#button({
             verb: 'Create', subject: 'a group', label: 'Create a group', input: 'Its name', consequence: 'The group gets all messages of this stream. To start elsewhere, reset it afterward.',
             run: typed => this.#source.change('create-group', {stream: this.#stream, group: utf8(typed)}),
@@ -196,7 +196,7 @@ export class StreamView {
             verb: 'Run now', subject: id, run: () => this.#source.change('run-scheduled', target),
             consequence: 'The target stream gets it now, even if an earlier run is unfinished. A recurring job also keeps its next time, and any other job does not run again.',
         })] : [], this.#button({
-            verb: 'Cancel job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
+            verb: 'Cancel job', dismissal: 'Keep job', subject: id, run: () => this.#source.change('cancel-scheduled', target),
             consequence: 'It is canceled, and never moves to the target stream. A recurring job ends, until an application registers it again.',
         })];
     }
