@@ -92,19 +92,49 @@ class FailureRecordsTest extends FailureFixture {
     }
 
     @Test
-    void operatorsDeadLetterRecordsOnlyAnAttemptThatHasTimedOut() {
+    void operatorsDeadLetterRecordsATimeoutAtItsDeadline() {
         policy("REDELIVER 1000");
-        add(2);
-        run(READ_ALL, "XNACK q g FATAL IDS 1 1 IFSTATE in-flight 1");
+        add(1);
+        take();
         member.idle(5);
 
-        run("XNACK q g FATAL IDS 1 2 IFSTATE retrying 1");
+        run("XNACK q g FATAL IDS 1 1 IFSTATE retrying 1");
+
+        assertEquals("1", ask("XLEN q:dead"));
+        assertEquals(List.of("1 c timeout"), history("1"));
+        final ParsedReply failure = failures("1").get(0);
+        assertEquals(1000, failure.number("ended") - failure.number("started"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XCLAIM q g c 0 1 JUSTID IFOWNER c", "XREADGROUP GROUP g c STREAMS q >"})
+    void operatorsDeadLetterEndsARunningAttemptWhenItsWorkerWasLastSeen(final String lastRequest) {
+        policy("REDELIVER 600000");
+        add(1);
+        take();
+        member.idle(20);
+        run(lastRequest);
+        member.idle(40);
+
+        run("XNACK q g FATAL IDS 1 1 IFSTATE in-flight 1");
+
+        assertEquals("1", ask("XLEN q:dead"));
+        assertEquals(List.of("1 c timeout"), history("1"));
+        final ParsedReply failure = failures("1").get(0);
+        assertEquals(20, (failure.number("ended") - failure.number("started")) / 1000);
+    }
+
+    @Test
+    void deadLetterWithoutReasonRecordsNeitherAClaimNorAWorkersOwnDecision() {
+        policy("REDELIVER 600000");
+        add(2);
+        run(READ_ALL, "XCLAIM q g d 0 1 RETRYCOUNT 0 JUSTID");
+
+        run("XNACK q g FATAL IDS 1 1 IFSTATE in-flight 0", "XNACK q g FATAL IDS 1 2");
 
         assertEquals("2", ask("XLEN q:dead"));
         assertEquals(List.of(), history("1"));
-        assertEquals(List.of("1 c timeout"), history("2"));
-        final ParsedReply failure = failures("2").get(0);
-        assertEquals(1000, failure.number("ended") - failure.number("started"));
+        assertEquals(List.of(), history("2"));
     }
 
     @ParameterizedTest

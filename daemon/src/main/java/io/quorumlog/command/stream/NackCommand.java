@@ -164,8 +164,8 @@ public final class NackCommand implements Handler {
             final byte[] frames = stack == null ? new byte[0] : stack;
             failures = streams.failures().reported(new FailureReport(reason, frames, Math.max(0, attempts)));
         } else if (isFatal && expected != null) {
-            // An operator who dead-letters a job that has timed out must not erase that attempt from its history.
-            failures = streams.failures().timedOut();
+            // An operator who dead-letters the job of a dead worker must not erase that attempt from its history.
+            failures = streams.failures().givenUp();
         }
         boolean isDeadLetter = false;
         next = Math.min(end, rest.position() + IDS_PER_PART);

@@ -123,12 +123,17 @@ public final class FailureRecords {
 
     /** Starts to collect the attempts that an XNACK fails in the selected group. */
     public NewFailures reported(final FailureReport report) {
-        return new NewFailures(this, report);
+        return new NewFailures(this, report, false);
     }
 
     /** The same for attempts that have timed out. */
     public NewFailures timedOut() {
-        return new NewFailures(this, null);
+        return new NewFailures(this, null, false);
+    }
+
+    /** The same for attempts that an operator gives up. One that has yet to time out ends when its consumer was last seen. */
+    public NewFailures givenUp() {
+        return new NewFailures(this, null, true);
     }
 
     /** Whether records may be logged now. */

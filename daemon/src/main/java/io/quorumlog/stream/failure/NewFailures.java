@@ -22,16 +22,21 @@ public final class NewFailures {
     /** Null if the attempts have timed out. */
     private final @Nullable FailureReport report;
 
+    /** Whether an attempt counts as timed out before its deadline. */
+    private final boolean endsEarly;
+
     private final int pattern;
     private final List<Failure> failures = new ArrayList<>();
 
     // Neighboring messages mostly have the same consumer.
     private long consumer = PendingCursor.RELEASED;
     private byte[] worker = {};
+    private long seenMs;
 
-    NewFailures(final FailureRecords records, final @Nullable FailureReport report) {
+    NewFailures(final FailureRecords records, final @Nullable FailureReport report, final boolean endsEarly) {
         this.records = records;
         this.report = report;
+        this.endsEarly = endsEarly;
         groups = records.groups;
         pattern = ReasonPatterns.of(groups.row().number, report == null ? null : report.reason());
     }
@@ -47,21 +52,25 @@ public final class NewFailures {
         return (int) Math.min(GroupWriter.MAX_EXTRA_BYTES, textBytes + (long) attempts * FailureRecords.ADD_BYTES);
     }
 
-    /** Notes the attempt of a message that exists, if a consumer has it. Without a report, it must also have timed out. */
+    /** Notes the attempt of a message that exists, if a consumer has it. Without a report, it must also count as timed out. */
     public void note(final StreamId id) {
         final GroupWriter writer = groups.writer();
         if (!writer.isPending(id) || writer.consumerOfPending() == PendingCursor.RELEASED) {
             return;
         }
-        final long endedMs =
+        final long dueMs =
                 report == null ? DueOrder.timeoutMs(groups, writer.deliveredMs(), writer.deliveries()) : groups.nowMs();
-        if (endedMs > groups.nowMs()) {
+        final boolean isEarly = dueMs > groups.nowMs();
+        // A claim that has reset the delivery count has started no attempt.
+        if (isEarly && !(endsEarly && writer.deliveries() > 0)) {
             return;
         }
         if (consumer != writer.consumerOfPending()) {
             consumer = writer.consumerOfPending();
             worker = records.workers.select(consumer).name();
+            seenMs = records.workers.seenMs();
         }
+        final long endedMs = isEarly ? Math.max(seenMs, writer.deliveredMs()) : dueMs;
         final JobKey job = JobKey.of(groups.row(), id);
         final RunStarts.Start start =
                 records.starts.startOf(new RunStarts.Run(job, consumer, writer.deliveries(), writer.deliveredMs()));

@@ -95,7 +95,7 @@ final class ConsoleJobsIT extends ConsoleFixture {
     }
 
     @Test
-    void workerIsDeadLongBeforeTheQueuesTimeout() {
+    void workerIsDeadLongBeforeTheQueuesTimeoutAndItsJobKeepsTheCrash() {
         createQueue(POLICY);
         addJobs(3);
         take("crashed", 2);
@@ -109,12 +109,20 @@ final class ConsoleJobsIT extends ConsoleFixture {
         assertThat(page.locator("#ready-jobs")).containsText("the queue has no live worker");
         assertThat(page.locator("#group-state")).containsText("and no live worker");
         assertThat(page.locator("#running-jobs .job").first()).containsText("Its worker is presumed dead.");
-        assertThat(button("Dead-letter 1-0")).hasCount(0);
         run("XGROUP CREATECONSUMER q g fresh");
         assertThat(page.locator("#consumer-list li")).containsText(new String[] {"fresh", "crashed"});
         assertThat(page.locator("#consumer-list .diagnosis")).hasCount(1);
         assertThat(page.locator("#ready-jobs")).containsText("a free worker");
         picture("dead-worker.png");
+
+        page.locator("#running-jobs summary").first().click();
+        confirm("Dead-letter 1-0");
+
+        // The attempt ends when its worker was last seen, and not at the click.
+        assertThat(page.locator("#dead-jobs .attempts li"))
+                .hasText(Pattern.compile("^Attempt 1 of at most 20 timed out at .*, after 0 ms, with crashed\\.$"));
+        assertThat(page.locator("#dead-jobs")).containsText("It timed out with crashed");
+        assertThat(page.locator("#dead-jobs")).not().containsText("operator");
     }
 
     @Test

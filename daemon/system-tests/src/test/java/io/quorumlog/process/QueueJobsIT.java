@@ -11,6 +11,7 @@ import io.quorumlog.client.queue.ActionResult;
 import io.quorumlog.client.queue.Job;
 import io.quorumlog.client.queue.JobAction;
 import io.quorumlog.client.queue.JobFilter;
+import io.quorumlog.client.queue.JobHistory;
 import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobSelection;
 import io.quorumlog.client.queue.JobState;
@@ -306,12 +307,18 @@ final class QueueJobsIT {
         assertEquals("dead-lettered 5 of 5 jobs", apply(selection));
         assertEquals(
                 List.of(
-                        "dead earlier",
+                        "dead An operator has moved it here.",
                         "dead An operator has moved it here.",
                         "dead refused",
                         "dead full",
                         "dead refused"),
                 errors());
+        assertEquals(
+                List.of("earlier", "An operator has moved it here."),
+                new JobHistory(new QueueReader(client, "q".getBytes(UTF_8), "g".getBytes(UTF_8)))
+                        .of("5-0").stream()
+                                .map(attempt -> new String(Objects.requireNonNull(attempt.error()), UTF_8))
+                                .toList());
     }
 
     @Test

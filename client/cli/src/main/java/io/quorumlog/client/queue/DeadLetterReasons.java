@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the reasons of the dead letters that an operator makes: each job's last error, if that is known. A job that has timed out gets
- * none, as when the leader moves it, because a reason would be recorded as that attempt's error.
+ * Chooses the reasons of the dead letters that an operator makes: the error of each job's last attempt, if that is known. The cluster
+ * records the reason as the error of an attempt that a worker still has. A job that has timed out, or whose worker is dead, therefore gets
+ * none, and its attempt is recorded as a timeout.
  */
 final class DeadLetterReasons {
     private static final byte[] NO_KNOWN_ERROR = "An operator has moved it here.".getBytes(StandardCharsets.US_ASCII);
@@ -21,9 +22,11 @@ final class DeadLetterReasons {
     @SuppressWarnings("ArrayRecordComponent") // A reason need not be text, and records are never compared.
     record Batch(byte @Nullable [] reason, List<MessageId> ids) {}
 
+    private final QueueReader queue;
     private final PendingPages pages;
 
     DeadLetterReasons(final QueueReader queue) {
+        this.queue = queue;
         pages = new PendingPages(queue, EnumSet.allOf(JobState.class), _ -> {});
     }
 
@@ -47,11 +50,15 @@ final class DeadLetterReasons {
         return batches;
     }
 
-    private static byte @Nullable [] reasonOf(final @Nullable Job job) {
-        if (job != null && (job.hasTimedOut() || isOnlyClaimed(job))) {
+    private byte @Nullable [] reasonOf(final @Nullable Job job) {
+        if (job == null) {
+            return NO_KNOWN_ERROR;
+        }
+        if (job.hasTimedOut() || isOnlyClaimed(job) || queue.hasDeadWorker(job)) {
             return null;
         }
-        return job == null || job.error == null || job.error.length == 0 ? NO_KNOWN_ERROR : job.error;
+        // The error of a running job belongs to an earlier attempt.
+        return job.state == JobState.RUNNING || job.error == null || job.error.length == 0 ? NO_KNOWN_ERROR : job.error;
     }
 
     /** A reason would be recorded as the error of an attempt that has never started. */

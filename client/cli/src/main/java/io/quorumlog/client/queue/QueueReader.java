@@ -44,6 +44,9 @@ public final class QueueReader {
 
     private final Map<ByteBuffer, Boolean> formerNames = new HashMap<>();
 
+    /** Null until a running job needs them. */
+    private @Nullable List<GroupReader.Consumer> workers;
+
     public QueueReader(final QuorumLogClient client, final byte[] stream, final byte[] group) {
         this.client = client;
         this.stream = stream;
@@ -121,6 +124,17 @@ public final class QueueReader {
 
     List<GroupReader.Group> allGroups() {
         return Objects.requireNonNullElse(groups.groups(), List.of());
+    }
+
+    /** A worker that has appeared since the first call is live. */
+    public boolean hasDeadWorker(final Job job) {
+        if (job.state != JobState.RUNNING) {
+            return false;
+        }
+        if (workers == null) {
+            workers = groups.consumers(group);
+        }
+        return workers.stream().anyMatch(worker -> !worker.isLive() && Arrays.equals(worker.name(), job.worker));
     }
 
     MessageId lastDeliveredId() {

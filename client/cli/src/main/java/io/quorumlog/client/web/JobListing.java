@@ -9,13 +9,11 @@ import io.quorumlog.client.queue.JobHistory;
 import io.quorumlog.client.queue.JobSearch;
 import io.quorumlog.client.queue.JobState;
 import io.quorumlog.client.queue.QueueReader;
-import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.JobName;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -45,9 +43,6 @@ final class JobListing {
     private final long end;
     private final Map<JobState, Long> counts = new EnumMap<>(JobState.class);
     private final Set<String> uncovered = new TreeSet<>();
-
-    /** Null until a running job needs them. */
-    private @Nullable List<GroupReader.Consumer> workers;
 
     JobListing(final Request request, final QuorumLogClient client) throws Refusal {
         this.client = client;
@@ -143,7 +138,7 @@ final class JobListing {
             answer.line(json -> {
                 writeCounts(json);
                 json.writeObjectFieldStart("job");
-                write(json, job);
+                write(json, job, queue.hasDeadWorker(job));
                 json.writeEndObject();
             });
         }
@@ -163,7 +158,7 @@ final class JobListing {
         json.writeEndObject();
     }
 
-    private void write(final JsonGenerator json, final Job job) throws IOException {
+    private void write(final JsonGenerator json, final Job job, final boolean hasDeadWorker) throws IOException {
         StreamJson.message(json, new Message(job.id, job.fields), rights);
         json.writeStringField("state", job.state.text());
         StreamJson.name(json, "stream", job.stream);
@@ -180,7 +175,7 @@ final class JobListing {
         json.writeNumberField("runningMs", job.runningMs);
         json.writeBooleanField("isRunningTimeExact", job.isRunningTimeExact);
         json.writeBooleanField("hasTimedOut", job.hasTimedOut());
-        json.writeBooleanField("hasDeadWorker", job.state == JobState.RUNNING && !isLive(job.worker));
+        json.writeBooleanField("hasDeadWorker", hasDeadWorker);
         if (job.originalId != null) {
             json.writeStringField("originalId", job.originalId.toString());
         }
@@ -195,14 +190,6 @@ final class JobListing {
                     "deliveries", Long.toString(job.pending.pending().deliveries()));
             json.writeEndObject();
         }
-    }
-
-    /** A worker that has appeared since the list was read is live. */
-    private boolean isLive(final byte @Nullable [] name) {
-        if (workers == null) {
-            workers = new GroupReader(client, stream).consumers(group);
-        }
-        return workers.stream().noneMatch(worker -> !worker.isLive() && Arrays.equals(worker.name(), name));
     }
 
     private static void writeTracking(final JsonGenerator json, final Job job, final JobName name) throws IOException {

@@ -47,8 +47,7 @@ function changes({rights, policy, isOnDead}, job) {
     const byState = {
         scheduled: [mayTrim && DELETE],
         ready: [mayTrim && mayConsume && DELETE],
-        // The cluster records a crash only at the timeout. Before that, it would record the operator's reason as the attempt's error.
-        running: [mayDeadLetter && !job.hasDeadWorker && DEAD_LETTER],
+        running: [mayDeadLetter && DEAD_LETTER],
         retrying: [mayRetry && RETRY, mayDeadLetter && DEAD_LETTER, mayTrim && mayConsume && DELETE],
         dead: [mayRequeue && REQUEUE, mayTrim && DELETE],
         done: [],
@@ -82,7 +81,7 @@ export function jobActions(source, group, job) {
     }));
     if (mayCancel(group, job)) {
         actions.push({
-            verb: 'Cancel job', subject: subjectOf(job), consequence: `It becomes canceled, gets no further attempt, and keeps its fields.${caution}`,
+            verb: 'Cancel job', dismissal: 'Keep job', subject: subjectOf(job), consequence: `It becomes canceled, gets no further attempt, and keeps its fields.${caution}`,
             run: () => source.change('cancel-job', seen),
         });
     }
