@@ -125,6 +125,21 @@ class FailureRecordsTest extends FailureFixture {
     }
 
     @Test
+    void operatorsDeadLetterEndsNoAttemptInTheFutureAfterAClockJump() {
+        policy("REDELIVER 600000");
+        add(1);
+        member.clockJumpMs = 86_400_000;
+        take();
+        member.clockJumpMs = 0;
+        member.idle(40);
+
+        run("XNACK q g FATAL IDS 1 1 IFSTATE in-flight 1");
+
+        assertEquals(List.of("1 c timeout"), history("1"));
+        assertEquals(member.wallMs() - 40_000.0, (double) failures("1").get(0).number("ended"), 2000);
+    }
+
+    @Test
     void deadLetterWithoutReasonRecordsNeitherAClaimNorAWorkersOwnDecision() {
         policy("REDELIVER 600000");
         add(2);

@@ -68,7 +68,8 @@ public final class NewFailures {
         if (consumer != writer.consumerOfPending()) {
             consumer = writer.consumerOfPending();
             worker = records.workers.select(consumer).name();
-            seenMs = records.workers.seenMs();
+            // A clock that had jumped ahead can have left a time in the future.
+            seenMs = records.workers.seenMs() > groups.nowMs() ? 0 : records.workers.seenMs();
         }
         final long endedMs = isEarly ? Math.max(seenMs, writer.deliveredMs()) : dueMs;
         final JobKey job = JobKey.of(groups.row(), id);
