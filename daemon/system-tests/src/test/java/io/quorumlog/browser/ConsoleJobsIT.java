@@ -109,6 +109,7 @@ final class ConsoleJobsIT extends ConsoleFixture {
         assertThat(page.locator("#ready-jobs")).containsText("the queue has no live worker");
         assertThat(page.locator("#group-state")).containsText("and no live worker");
         assertThat(page.locator("#running-jobs .job").first()).containsText("Its worker is presumed dead.");
+        assertThat(page.locator("#running-jobs .job").first()).containsText("unless you dead-letter or claim it.");
         run("XGROUP CREATECONSUMER q g fresh");
         assertThat(page.locator("#consumer-list li")).containsText(new String[] {"fresh", "crashed"});
         assertThat(page.locator("#consumer-list .diagnosis")).hasCount(1);

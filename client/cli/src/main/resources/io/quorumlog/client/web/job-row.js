@@ -102,7 +102,8 @@ function situation(job, group) {
 /** @type {(job: Job, group: GroupDetails) => Words} */
 function run({runningMs, isRunningTimeExact, worker, attempts, maxAttempts, hasDeadWorker}, {policy}) {
     const time = `Running for ${isRunningTimeExact ? '' : 'at least '}${duration(runningMs)}`;
-    const remedy = policy.redeliverMs ? 'The job stays with it until the timeout, unless you claim it.' : 'To free the job, claim it.';
+    const action = policy.deadLetters ? 'dead-letter or claim it' : 'claim it';
+    const remedy = policy.redeliverMs ? `The job stays with it until the timeout, unless you ${action}.` : `To free the job, ${action}.`;
     return [runningMs >= LONG_RUN_MS ? warning(time) : time, ...worker ? [' with ', named(worker)] : [], `, ${attemptOf(attempts, policy, maxAttempts)}.`,
         hasDeadWorker ? warning(` Its worker is presumed dead. ${remedy}`) : ''];
 }
