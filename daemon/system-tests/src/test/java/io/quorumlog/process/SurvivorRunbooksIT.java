@@ -93,14 +93,13 @@ final class SurvivorRunbooksIT {
         final List<RespClient.Entry> before = cluster.awaitEqualLogs();
         final String clusterId = cluster.status(1).get("cluster_id");
         assertEquals(0, cluster.terminate(1));
-        new Runbook(cluster, "../internals/copies.md", "Back up a data directory").runOn(1, "");
+        new Runbook(cluster, "recovery.md", "Back up a data directory").runOn(1, "");
         cluster.append("after the backup");
         cluster.kill(4);
         cluster.kill(5);
         cluster.wipe(1);
 
-        final Runbook restore =
-                new Runbook(cluster, "../internals/copies.md", "Restore a cluster whose members have changed");
+        final Runbook restore = new Runbook(cluster, "recovery.md", "Restore a cluster from one copy");
         restore.runOn(1, "");
         restore.assertFinished();
         cluster.node(1).forgetOutput();
