@@ -20,11 +20,12 @@ import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The command table agrees with {@code docs/reference/protocol.md}. */
+/** The command table agrees with {@code docs/reference/protocol.md} and {@code connections.md}. */
 final class CommandTableTest {
     private static final Pattern COMMAND = Pattern.compile("`([A-Z]+)[ `]");
 
-    private final String page = Files.readString(Path.of("../docs/reference/protocol.md"));
+    private final String pages = Files.readString(Path.of("../docs/reference/protocol.md"))
+            + Files.readString(Path.of("../docs/reference/connections.md"));
 
     CommandTableTest() throws IOException {}
 
@@ -77,10 +78,10 @@ final class CommandTableTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The commands in one column of the tables directly below a heading. */
+    /** The commands in one column of the tables of a section, including its subsections. */
     private Set<String> commandsIn(final String heading, final Predicate<List<String>> rows, final int column) {
-        return page.split("(?m)^#+ " + heading + "$")[1]
-                .split("(?m)^#")[0]
+        return pages.split("(?m)^## " + heading + "$")[1]
+                .split("(?m)^##? ")[0]
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> List.of(line.substring(2, line.length() - 2).split(" \\| ")))

@@ -45,9 +45,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * goes back to its client, so its bytes are passed through as they come.
  *
  * <p>The results are the same however the bytes are cut into calls, except for how often NEED_MORE and SKIPPING occur.
- * Where {@code docs/reference/protocol.md} leaves room, the parser does this: an array of no elements ({@code *0}) is ignored
- * like an empty line. Headers are exact, as in Redis: ended by CR LF, without sign or leading zero. Words of an inline
- * command beyond the 1,024th belong to the last.
+ * Where {@code docs/reference/connections.md} leaves room, the parser does this: an array of no elements ({@code *0})
+ * is ignored like an empty line. Headers are exact, as in Redis: ended by CR LF, without sign or leading zero. Words of
+ * an inline command beyond the 1,024th belong to the last.
  */
 public final class RequestParser {
     /** What {@link #parse} found. */

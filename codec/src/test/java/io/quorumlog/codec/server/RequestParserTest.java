@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code docs/reference/protocol.md} says of framing, a case at a time. */
+/** What {@code docs/reference/connections.md} says of framing, a case at a time. */
 class RequestParserTest {
     private static final int MAX_PAYLOAD = 1 << 20;
 

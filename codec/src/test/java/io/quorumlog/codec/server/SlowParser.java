@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** {@code docs/reference/protocol.md} once more, slow and obvious, over all the bytes at once: what {@link RequestParser} is held to. */
+/**
+ * {@code docs/reference/connections.md} once more, slow and obvious, over all the bytes at once: what
+ * {@link RequestParser} is held to.
+ */
 final class SlowParser {
     private static final Pattern HEADER = Pattern.compile("(0|[1-9][0-9]{0,9})\r\n");
     private static final Pattern BEGUN_HEADER = Pattern.compile("((0|[1-9][0-9]{0,9})\r?)?");

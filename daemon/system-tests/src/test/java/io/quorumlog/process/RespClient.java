@@ -17,9 +17,9 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /**
- * A plain blocking client, written for tests from {@code docs/reference/protocol.md} alone. Replies are String (simple and bulk strings as
- * UTF-8), byte arrays on {@link #receiveBytes}, Long, List, null and {@link Failure}; after {@code HELLO 3} also Map, and List for
- * what is pushed.
+ * A plain blocking client, written for tests from {@code docs/reference/connections.md} alone. Replies are String
+ * (simple and bulk strings as UTF-8), byte arrays on {@link #receiveBytes}, Long, List, null and {@link Failure}; after
+ * {@code HELLO 3} also Map, and List for what is pushed.
  */
 public final class RespClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
