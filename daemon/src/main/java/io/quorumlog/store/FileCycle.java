@@ -15,7 +15,7 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
  * second N of the Unix epoch. The {@code R} distinguishes this pattern from Chronicle's built-in patterns.
  *
  * <p>This class is public for applications that read the files with Chronicle Queue, which cannot infer the
- * roll cycle. See {@code docs/internals/log-files.md}.
+ * roll cycle. See {@code docs/internals/formats.md}.
  */
 public final class FileCycle implements RollCycle {
     /** The singleton instance. */

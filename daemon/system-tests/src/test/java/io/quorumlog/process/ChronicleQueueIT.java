@@ -101,7 +101,7 @@ final class ChronicleQueueIT {
     private static String block(final String language, final String program) {
         final Matcher block = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
                 .matcher(read(Version.ROOT.resolve("docs/develop/chronicle-queue.md"))
-                        + read(Version.ROOT.resolve("docs/internals/log-files.md")));
+                        + read(Version.ROOT.resolve("docs/internals/formats.md")));
         while (block.find()) {
             if (block.group(1).contains(program)) {
                 return block.group(1);
