@@ -9,9 +9,11 @@ COPY daemon/dist/licenses daemon/dist/licenses
 COPY codec/pom.xml codec/
 COPY codec/seeds/pom.xml codec/seeds/
 COPY codec/tls/pom.xml codec/tls/
-COPY client/pom.xml client/
+COPY client/java/pom.xml client/java/
+COPY client/console/pom.xml client/console/
 COPY client/cli/pom.xml client/cli/
-COPY client/fake-node/pom.xml client/fake-node/
+COPY client/testing/fake-node/pom.xml client/testing/fake-node/
+COPY client/testing/postgres/pom.xml client/testing/postgres/
 COPY client/junit/pom.xml client/junit/
 COPY client/jobs/pom.xml client/jobs/
 COPY client/spring-boot-starter/pom.xml client/spring-boot-starter/
@@ -33,9 +35,10 @@ RUN chmod 755 programs/*
 
 # The CLI, with its web console, is an image of its own: a node needs none of it.
 FROM build AS build-console
-COPY client/src/main client/src/main
+COPY client/java/src/main client/java/src/main
 COPY client/processes/src/main client/processes/src/main
 COPY client/jobs/src/main client/jobs/src/main
+COPY client/console/src/main client/console/src/main
 COPY client/cli/src/main client/cli/src/main
 RUN mvn -B -q package -Dmaven.test.skip=true -pl client/cli -am && touch client/cli/target/loaded-classes.txt
 

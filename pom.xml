@@ -22,8 +22,10 @@
     <module>codec/seeds</module>
     <module>codec</module>
     <module>codec/tls</module>
-    <module>client/fake-node</module>
-    <module>client</module>
+    <module>client/testing/fake-node</module>
+    <module>client/testing/postgres</module>
+    <module>client/java</module>
+    <module>client/console</module>
     <module>client/cli</module>
     <module>client/processes</module>
     <module>daemon</module>
@@ -96,7 +98,7 @@
     <junit.version>6.1.3</junit.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <!-- The same as that of playwright-core in client/cli/src/web/package.json. -->
+    <!-- The same as that of playwright-core in client/console/src/web/package.json. -->
     <playwright.version>1.66.1</playwright.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <spring-integration.version>7.2.1</spring-integration.version>
@@ -184,6 +186,16 @@
       <dependency>
         <groupId>io.quorumlog</groupId>
         <artifactId>quorumlog-fake-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlog</groupId>
+        <artifactId>quorumlog-postgres-fixture</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorumlog</groupId>
+        <artifactId>quorumlog-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -762,7 +774,7 @@
               <outputFormat>json</outputFormat>
               <projectType>application</projectType>
               <includeProvidedScope>false</includeProvidedScope>
-              <excludeArtifactId>quorumlog-seeds,quorumlog-fake-node,quorumlog-dist</excludeArtifactId>
+              <excludeArtifactId>quorumlog-seeds,quorumlog-fake-node,quorumlog-postgres-fixture,quorumlog-dist</excludeArtifactId>
             </configuration>
           </plugin>
         </plugins>

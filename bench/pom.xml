@@ -51,6 +51,10 @@
       <artifactId>quorumlog-processes</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-postgres-fixture</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

@@ -157,15 +157,18 @@ is_stale() {
         head -n 1)" ]
 }
 
-# JAR: whether it has not been built since one of its sources changed. The text client's jar holds the library, too.
+# JAR: whether it has not been built since one of its sources changed, or those of a library that it holds.
 is_jar_stale() {
-    module=${1%/target/*}
-    library=$module
-    helpers=$module
-    job_library=$module
-    [ "$1" != "$client_jar" ] || library=$root/client job_library=$root/client/jobs helpers=$root/client/processes
-    [ "$1" != "$bench_jar" ] || library=$root/client job_library=$root/client/jobs
-    is_stale "$1" "$module/pom.xml" "$module/src/main" "$library/pom.xml" "$library/src/main" "$helpers/src/main" "$job_library/src/main"
+    case $1 in
+        "$client_jar") libraries='java jobs processes console' ;;
+        "$bench_jar") libraries='java jobs processes testing/postgres' ;;
+        *) libraries= ;;
+    esac
+    set -- "$1" "${1%/target/*}/pom.xml" "${1%/target/*}/src/main"
+    for library in $libraries; do
+        set -- "$@" "$root/client/$library/pom.xml" "$root/client/$library/src/main"
+    done
+    is_stale "$@"
 }
 
 # Builds if one of these has not been built since a source of it changed. What can't be built anew is taken as it is.
@@ -218,8 +221,8 @@ build_torment_if_stale() {
     build_tests=-DskipTests
     test_module=daemon/system-tests
     build_if_missing "$daemon_jar" "$client_jar" "$test_classpath"
-    if is_stale "$test_classpath" "$root/client/pom.xml" "$root/client/src/main" "$root/client/cli/pom.xml" "$root/client/cli/src/main" \
-        "$root/daemon/pom.xml" "$root/daemon/src" "$root/daemon/system-tests/src"; then
+    if is_jar_stale "$client_jar" ||
+        is_stale "$test_classpath" "$root/daemon/pom.xml" "$root/daemon/src" "$root/daemon/system-tests/src"; then
         build
     fi
 }

@@ -8,6 +8,7 @@
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
     <version>0.11.0</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>quorumlog-client</artifactId>

@@ -96,6 +96,11 @@
     </dependency>
     <dependency>
       <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-postgres-fixture</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-test</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -7,7 +7,7 @@ const {readFileSync} = require('node:fs');
 
 /** @param {string} file */
 function sharedLines(file) {
-    const text = readFileSync(`${__dirname}/../../test-cases/${file}`, 'utf8');
+    const text = readFileSync(`${__dirname}/../../testing/cases/${file}`, 'utf8');
     const lines = text.split(/\r?\n/).filter(line => line && !line.startsWith('#'));
     assert.notEqual(lines.length, 0);
     return lines;

@@ -4,7 +4,7 @@ from pathlib import Path
 
 
 def lines(file: str) -> list[str]:
-    path = Path(__file__).parents[2] / "test-cases" / file
+    path = Path(__file__).parents[2] / "testing" / "cases" / file
     found = [line for line in path.read_text("utf-8").splitlines() if line and not line.startswith("#")]
     assert found, f"{path} is empty"
     return found

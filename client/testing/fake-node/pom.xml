@@ -8,7 +8,7 @@
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
     <version>0.11.0</version>
-    <relativePath>../..</relativePath>
+    <relativePath>../../..</relativePath>
   </parent>
 
   <artifactId>quorumlog-fake-node</artifactId>

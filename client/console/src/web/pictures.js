@@ -2,7 +2,7 @@
 //
 //   scripts/cluster start
 //   scripts/client web                                          and leave it running
-//   npm --prefix client/cli/src/web run pictures -- http://127.0.0.1:6580/#…     the address that it prints
+//   npm --prefix client/console/src/web run pictures -- http://127.0.0.1:6580/#…     the address that it prints
 //
 // It needs what npm ci installs here, Chromium, and pngquant, which makes the files a third as large.
 

@@ -127,9 +127,9 @@ public final class LibrariesMain implements Callable<Integer> {
         }
     }
 
-    /** The clone's classes come first, and so hide the library in this program's jar. */
+    /** The clone's classes come first, and so hide the library in this program's jar. 0.10 has no client/java. */
     private static ProcessBuilder javaLoads(final Path clone, final String servers) throws IOException {
-        final List<String> library = Stream.of("client/jobs", "client", "codec", "codec/tls")
+        final List<String> library = Stream.of("client/jobs", "client/java", "client", "codec", "codec/tls")
                 .map(module -> clone.resolve(module + "/target/classes").toString())
                 .toList();
         if (library.stream().noneMatch(classes -> Files.exists(Path.of(classes, "io/quorumlog/jobs/Jobs.class")))) {

@@ -93,7 +93,8 @@ final class LeaderCasesTest {
     }
 
     static Stream<Named<List<String>>> cases() throws IOException {
-        return Stream.of(Files.readString(Path.of("test-cases/leader.txt")).split("\ncase ", -1))
+        return Stream.of(
+                        Files.readString(Path.of("../testing/cases/leader.txt")).split("\ncase ", -1))
                 .skip(1)
                 .map(text -> text.strip().lines().toList())
                 .map(lines -> Named.of(lines.get(0), lines.subList(1, lines.size())));

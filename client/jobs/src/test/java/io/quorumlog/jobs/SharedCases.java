@@ -13,7 +13,7 @@ final class SharedCases {
     private SharedCases() {}
 
     static List<String> lines(final String file) throws IOException {
-        return Files.readAllLines(Path.of("../test-cases", file)).stream()
+        return Files.readAllLines(Path.of("../testing/cases", file)).stream()
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
     }

@@ -11,7 +11,7 @@ import io.quorumlog.jobs.Job;
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.TestJobs;
-import io.quorumlog.processes.PostgresServer;
+import io.quorumlog.postgres.PostgresServer;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.time.Duration;

@@ -17,7 +17,7 @@ import io.quorumlog.jobs.OutboxRelay;
 import io.quorumlog.jobs.QueueOptions;
 import io.quorumlog.jobs.Submission;
 import io.quorumlog.jobs.TestJobs;
-import io.quorumlog.processes.PostgresServer;
+import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.spring.JpaShop.Account;
 import io.quorumlog.spring.JpaShop.Changed;
 import jakarta.persistence.EntityManager;

@@ -18,7 +18,7 @@ import io.quorumlog.jobs.OutboxAdmin;
 import io.quorumlog.jobs.Rule;
 import io.quorumlog.jobs.Submission;
 import io.quorumlog.jobs.TestJobs;
-import io.quorumlog.processes.PostgresServer;
+import io.quorumlog.postgres.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

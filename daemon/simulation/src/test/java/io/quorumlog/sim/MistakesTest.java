@@ -57,7 +57,8 @@ class MistakesTest {
     /** Of all modules, by the class' simple name; those of one name together. */
     private static Map<String, String> sources() throws IOException {
         final Map<String, String> sources = new HashMap<>();
-        for (final String module : List.of("codec", "daemon", "daemon/simulation", "daemon/system-tests", "client")) {
+        for (final String module :
+                List.of("codec", "daemon", "daemon/simulation", "daemon/system-tests", "client/java")) {
             for (final Path file : files(Path.of("../..", module, "src", "test", "java"))) {
                 final String name = file.getFileName().toString();
                 sources.merge(name.substring(0, name.indexOf('.')), Files.readString(file), String::concat);

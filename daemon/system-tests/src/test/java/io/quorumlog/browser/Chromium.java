@@ -22,7 +22,7 @@ import org.opentest4j.TestAbortedException;
 final class Chromium implements AutoCloseable {
     /** Where {@code npm ci} has put the driver, which is written for Node.js, and the judge of accessibility. */
     static final Path PACKAGES = Version.ROOT
-            .resolve("client/cli/src/web/node_modules")
+            .resolve("client/console/src/web/node_modules")
             .toAbsolutePath()
             .normalize();
 
@@ -39,7 +39,7 @@ final class Chromium implements AutoCloseable {
         final Path program = program("chromium", "install Debian's package chromium");
         final Path node = program("node", "install Node.js");
         final Path driver = PACKAGES.resolve("playwright-core");
-        need(Files.isDirectory(driver), "playwright-core is missing: npm ci --prefix client/cli/src/web");
+        need(Files.isDirectory(driver), "playwright-core is missing: npm ci --prefix client/console/src/web");
         // The driver's folder as Playwright for Java would unpack it.
         final Path folder =
                 Files.createDirectories(Path.of("target/playwright")).toAbsolutePath();

@@ -44,7 +44,7 @@ class JobSourcesIT {
 
     @Test
     void javaScriptPassesEslintAndTypeScript(@TempDir final Path parent) throws IOException {
-        final Path web = Version.ROOT.resolve("client/cli/src/web").toRealPath();
+        final Path web = Version.ROOT.resolve("client/console/src/web").toRealPath();
         final Path tools = web.resolve("node_modules/.bin");
         assumeTrue(Files.isDirectory(tools), "ESLint and TypeScript are not installed");
         final Path directory =

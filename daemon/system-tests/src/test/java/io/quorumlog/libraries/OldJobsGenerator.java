@@ -4,8 +4,8 @@ import static io.quorumlog.libraries.Installation.PREVIOUS;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.process.Version;
-import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.jobs.Jobs;
 import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.process.StoredData;
 import io.quorumlog.process.Version;
-import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

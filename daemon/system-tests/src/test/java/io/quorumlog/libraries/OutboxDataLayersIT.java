@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.jobs.OutboxAdmin;
+import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.process.Version;
 import io.quorumlog.processes.NodeProcess;
-import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

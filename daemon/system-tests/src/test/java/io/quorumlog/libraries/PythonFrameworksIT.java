@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
 import io.quorumlog.process.Version;
 import io.quorumlog.processes.FreePorts;
-import io.quorumlog.processes.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

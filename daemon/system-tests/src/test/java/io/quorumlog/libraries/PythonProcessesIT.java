@@ -3,10 +3,10 @@ package io.quorumlog.libraries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.SharedCluster;
 import io.quorumlog.process.Version;
-import io.quorumlog.processes.PostgresServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

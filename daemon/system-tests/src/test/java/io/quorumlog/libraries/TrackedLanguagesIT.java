@@ -78,7 +78,7 @@ final class TrackedLanguagesIT extends Scenarios {
     }
 
     private static long countCases(final String file) throws IOException {
-        return Files.readAllLines(CLIENT.resolve("test-cases").resolve(file)).stream()
+        return Files.readAllLines(CLIENT.resolve("testing/cases").resolve(file)).stream()
                 .filter(line -> line.startsWith("case "))
                 .count();
     }

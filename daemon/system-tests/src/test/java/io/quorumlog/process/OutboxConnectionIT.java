@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.jobs.OutboxAdmin;
-import io.quorumlog.processes.PostgresServer;
+import io.quorumlog.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

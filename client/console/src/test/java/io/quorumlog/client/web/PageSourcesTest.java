@@ -25,7 +25,7 @@ final class PageSourcesTest {
     static void needTheTools() {
         if (Files.notExists(CHECKS.resolve("node_modules/typescript"))) {
             String problem =
-                    "the page's script is not checked: npm ci --prefix client/cli/src/web installs what that needs";
+                    "the page's script is not checked: npm ci --prefix client/console/src/web installs what that needs";
             assertNotEquals("true", System.getenv("CI"), problem);
             System.out.println(problem);
             throw new TestAbortedException(problem);

@@ -1,7 +1,11 @@
-package io.quorumlog.processes;
+package io.quorumlog.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.processes.FileTree;
+import io.quorumlog.processes.FreePorts;
+import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
