@@ -17,6 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The entries that compaction keeps for the next backup. One row of the table records them, so the hold survives
  * restarts and failovers:
  * {@code 'b' → cluster ID (8) | index and time of the last backup (16) | the same for a running one (16)}.
+ *
+ * <p>The row has the cluster's ID, so a restored cluster ignores it.
  */
 final class BackupHold {
     static final long NONE = Long.MAX_VALUE;
