@@ -8,5 +8,10 @@
  *
  * <p>Memory is bounded whatever clients and peers do: bytes that do not fit stay in the kernel's buffers and at the
  * sender. An error on one connection closes that connection and affects no other.
+ *
+ * <p>{@code NetLimits}, {@code RespLimits}, {@code RequestLimits} and {@code RaftLimits} define the bounds, each with
+ * its reason. {@code NetMemory} divides the memory for socket buffers, and {@code ClientHeap} the heap for connections.
+ * The table's pages and large messages are outside both ({@code NativeMemory}), and {@code TableMemory} shrinks the
+ * clients' budgets as the table grows.
  */
 package io.quorumlog.net;
