@@ -28,9 +28,9 @@ import javax.net.ssl.SSLException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One TCP connection to another member. The package's comment describes the steps of the
- * handshake. Both ends consider the connection up only after the last step, so a spurious connection (to a wrong
- * address, or a stale one in the backlog of a peer that was paused) never replaces a working one.
+ * One TCP connection to another member. The package's comment describes the steps of the handshake. Both ends consider
+ * the connection up only after the last step, so a spurious connection (to a wrong address, or a stale one in the
+ * backlog of a peer that was paused) never replaces a working one.
  *
  * <p>Once the connection is up, nothing is allocated per message.
  */

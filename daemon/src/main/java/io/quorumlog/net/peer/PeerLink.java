@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link to one other member, which has at most one connection at a time. The package's comment
- * describes which member dials, and when. If the accepting side still has an older connection from the same process,
- * the new one replaces it, because the dialer knows better whether the old one works. A different process is refused
+ * The link to one other member, which has at most one connection at a time. The package's comment describes which
+ * member dials, and when. If the accepting side still has an older connection from the same process, the new one
+ * replaces it, because the dialer knows better whether the old one works. A different process is refused
  * ({@link PeerHandshake#isDuplicateProcess}).
  *
  * <p>Each connection attempt has a timeout, and the backoff between attempts doubles up to a limit. The backoff counts
