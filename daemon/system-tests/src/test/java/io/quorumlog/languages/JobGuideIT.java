@@ -154,7 +154,8 @@ class JobGuideIT {
     @Test
     void aFloodPutsNineJobsAheadOfAnotherTenantUntilTheCountsAreCleared() throws IOException {
         final JobApplication language = JobApplication.PYTHON;
-        final String recipe = blocks(language, Files.readString(Version.ROOT.resolve("docs/develop/tenants.md")));
+        final String page = Files.readString(Version.ROOT.resolve("docs/develop/job-applications.md"));
+        final String recipe = blocks(language, page.substring(page.indexOf("## Share workers among many tenants")));
         final String lines = preamble(language) + "jobs = Jobs()\n" + recipe + """
                 for _ in range(2):
                     for _ in range(120):
