@@ -112,7 +112,7 @@ abstract class OutboxFixture {
     void createTables() {
         sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO PUBLIC");
         sql(schema());
-        final Path manual = Version.ROOT.resolve("docs/develop/outbox.md");
+        final Path manual = Version.ROOT.resolve("docs/operate/relay.md");
         assertDoesNotThrow(() -> Files.readAllLines(manual)).stream()
                 .filter(line -> line.startsWith("GRANT "))
                 .forEach(this::sql);
