@@ -52,9 +52,9 @@ class JobApplicationGuideIT {
     /** After the page's lines, each program passes one typed job on to the next language. */
     @Test
     void everyTaskWorksAndOneTraceCrossesAllLanguages() throws IOException {
-        try (RunningProgram javascript = startGuide(JAVASCRIPT, "guide.mjs");
-                RunningProgram python = startGuide(PYTHON, "guide.py");
-                RunningProgram java = startGuide(JAVA, "guide.jsh");
+        try (RunningProgram javascript = startGuide(JAVASCRIPT, "guide.mjs", "tracing.mjs");
+                RunningProgram python = startGuide(PYTHON, "guide.py", "tracing.py");
+                RunningProgram java = startGuide(JAVA, "guide.jsh", "Tracing.java");
                 RespClient client = cluster.client(1)) {
             final List<Span> spans = new ArrayList<>();
             for (final RunningProgram program : List.of(python, javascript, java)) {
@@ -87,14 +87,16 @@ class JobApplicationGuideIT {
                 .flatMap(span -> Stream.concat(Stream.of(span.name()), descendants(span.id(), spans)));
     }
 
-    private RunningProgram startGuide(final JobApplication language, final String frame) throws IOException {
+    private RunningProgram startGuide(final JobApplication language, final String frame, final String middleware)
+            throws IOException {
+        final String tracing = Files.readString(ROOT.resolve("docs/examples/jobs/tracing/" + middleware));
         final String page = Files.readString(ROOT.resolve("docs/develop/job-applications.md"));
         // Otherwise the programs would take each other's jobs.
         final String lines = JobGuideIT.blocks(language, page).replace("\"signups\"", "\"signups-" + language + "\"");
         final String source =
                 Files.readString(ROOT.resolve("daemon/system-tests/src/test/resources/languages/" + frame));
         final JobApplication.Built built =
-                language.buildLines(cluster.directory(), source.replace("LINES_OF_THE_PAGE", lines));
+                language.buildLines(cluster.directory(), source.replace("LINES_OF_THE_PAGE", tracing + lines));
         final Map<String, String> environment = Map.of("QUORUMLOG_SERVERS", cluster.servers());
         if (language == PYTHON) {
             final String python = Library.installed("python-apps/bin/python").toString();
