@@ -258,6 +258,10 @@ export class Jobs {
      * for the sends, and for the jobs whose handlers are not closing too. Once its workers have closed, the waits for
      * jobs reject with the kind closed. It also waits briefly for the reports of handlers that have outlasted an
      * earlier closing, so call it last before process.exit.
+     *
+     * Node.js runs an unhandledRejection or uncaughtException hook as part of the handler that has triggered it, so a
+     * call in such a hook does not wait for that handler, whose job runs again if the process exits first. To wait for
+     * all handlers, wrap the hook in `AsyncResource.bind` from node:async_hooks.
      */
     close(): Promise<void>;
 }

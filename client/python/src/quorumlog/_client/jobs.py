@@ -186,6 +186,7 @@ class Jobs:
         With `fail_when_hung`, the worker fails once handlers that ignore their time limit have held every slot for a
         further grace period. `run` then raises, so that the process can exit and be restarted. If a handler keeps the
         GIL for that long, `run` ends the process itself, for which it uses the timer of faulthandler.
+        A process has only one such timer, so the worker replaces one that your code or pytest has set.
         """
         if not queues or not 1 <= concurrency <= 10_000:
             raise ValueError("a worker needs a queue, and a concurrency from 1 to 10,000")

@@ -19,7 +19,8 @@ class JobType(Generic[T]):
     dates, times, UUIDs and decimals. For anything else, `encode` and `decode` convert it to a JSON value and back.
     `fields` computes further fields, such as the one for a queue's `order_by`.
 
-    Without `encode`, a pydantic model's unset fields stay unset. The field `job-unset` lists them.
+    Without `encode`, a pydantic model's unset fields stay unset. The field `job-unset` lists them. It
+    can repeat a dictionary's keys and a set's members, so middleware that encrypts `data` should cover it too.
     """
 
     def __init__(

@@ -1,6 +1,7 @@
 """The library's only logger. Applications configure it by its name.
 
 Keys, types and error messages come from users, so no text in a record may forge a line or control a terminal.
+A formatter or an error tracker that reads a record's `exc_info` gets the original error, unless that has a URL to mask.
 """
 
 import logging
