@@ -5,7 +5,7 @@ import io.opentelemetry.context.propagation.*;
 import io.quorumlog.jobs.*;
 import java.util.Map;
 
-/** Passes the sender's trace on in the field traceparent, and gives each send and each run a span. */
+// Passes the sender's trace on in the field traceparent, and gives each send and each run a span.
 class Tracing implements Middleware, TextMapGetter<Job> {
     final Tracer tracer = GlobalOpenTelemetry.getTracer("jobs");
     final TextMapPropagator propagator = GlobalOpenTelemetry.getPropagators().getTextMapPropagator();

@@ -177,7 +177,8 @@ final class OutboxSubmitIT extends OutboxFixture {
     @Test
     void downgradeOfTheManualWaitsForSubmissions(@TempDir final Path directory) throws IOException, SQLException {
         final String manual = Files.readString(Version.ROOT.resolve("docs/operate/relay.md"));
-        final String downgrade = manual.split("```sql", -1)[1].split("```", -1)[0];
+        final String section = manual.substring(manual.indexOf("## Upgrade the tables"));
+        final String downgrade = section.split("```sql", -1)[1].split("```", -1)[0];
         upgrade();
         outbox.submit(job("a", "a"));
         app.commit();
