@@ -4,8 +4,8 @@ import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Decides whether a leader may append a membership change. Members change one voter at a time, so that every majority
- * of the old voters overlaps every majority of the new ones (thesis 4.1). {@code docs/internals/blank-members.md} gives the
- * reason for each rule.
+ * of the old voters overlaps every majority of the new ones (thesis 4.1). {@code docs/internals/blank-members.md} gives
+ * the reason for each rule.
  */
 @NullUnmarked
 final class MembershipRules {

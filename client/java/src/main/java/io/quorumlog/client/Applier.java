@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a replica applies, what it shows, and which verdict it writes. docs/internals/state-machines.md states the rules. It
- * contacts no node, so that a model can run it. One thread uses it.
+ * Decides what a replica applies, what it shows, and which verdict it writes. docs/internals/job-libraries.md states
+ * the rules. It contacts no node, so that a model can run it. One thread uses it.
  */
 @NullMarked
 final class Applier<M extends StateMachine> {

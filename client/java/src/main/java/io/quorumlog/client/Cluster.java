@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a client knows of its cluster: the ID, the members, the leader, and which addresses to try first. It holds the rules of
- * docs/internals/job-connections.md for all callers. It does no I/O, and is thread-safe.
+ * docs/internals/job-libraries.md for all callers. It does no I/O, and is thread-safe.
  */
 @NullMarked
 final class Cluster {

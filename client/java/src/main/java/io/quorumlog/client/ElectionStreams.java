@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The commands for an election's two streams. docs/internals/state-machines.md describes their format. Thread-safe. */
+/** The commands for an election's two streams. docs/internals/formats.md describes their format. Thread-safe. */
 @NullMarked
 final class ElectionStreams {
     private static final String FORMAT = "quorumlog-election";

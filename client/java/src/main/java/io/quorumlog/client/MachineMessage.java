@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A message of a machine's log. docs/internals/state-machines.md describes the format. */
+/** A message of a machine's log. docs/internals/formats.md describes the format. */
 @NullMarked
 sealed interface MachineMessage {
     String FORMAT = "quorumlog-machine";

@@ -3,7 +3,10 @@ package io.quorumlog.codec.command;
 /** The kinds of writes, in the order in which they stop as a disk fills. */
 public enum DiskUse {
     MESSAGES,
-    /** Small messages of a transaction that finishes a job. They get most of the room for moves. */
+    /**
+     * Small messages of a transaction that finishes a job. They get most of the room for moves, but not all of it, so
+     * that they can't block another queue's recurring job.
+     */
     FOLLOW_UPS,
     /** Scheduled messages that are due, and dead letters. */
     MOVES,

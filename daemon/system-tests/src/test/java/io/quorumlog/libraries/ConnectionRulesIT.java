@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The rules of docs/internals/job-connections.md for finding the leader. */
+/** The rules of docs/internals/job-libraries.md for finding the leader. */
 @Tag("slow")
 final class ConnectionRulesIT extends WiredScenarios {
     private static final int SHORT_TIMEOUT = 1500;
