@@ -18,7 +18,7 @@ interface KnownMistake {
     /**
      * What is known of it.
      *
-     * @param rows of {@code docs/internals/raft-bugs.md} that it is in; empty if it is in none
+     * @param rows of {@code raft-bugs.md} that it is in; empty if it is in none
      * @param mistake what is wrong, in words
      * @param rules what may find it
      */

@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/internals/raft-bugs.md} tells the truth: what it names exists, and what is planted is named. */
+/** {@code raft-bugs.md} tells the truth: what it names exists, and what is planted is named. */
 class MistakesTest {
     private static final Pattern TEST_METHOD = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
     private static final Pattern DEFECT = Pattern.compile("`([A-Z]+(?:_[A-Z]+)+)`");
 
-    private final String catalogue = Files.readString(Path.of("../..", "docs/internals/raft-bugs.md"));
+    private final String catalogue = Files.readString(Path.of("src/test/java/io/quorumlog/sim/raft-bugs.md"));
 
     MistakesTest() throws IOException {}
 

@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The mistakes by which the simulation is tested: each is put in at a seam between the product and its world, and must
  * be found by a rule that it breaks, or by a check of the product's own. With the numbers of the rows of
- * {@code docs/internals/raft-bugs.md} that they are in, where they are.
+ * {@code raft-bugs.md} that they are in, where they are.
  */
 enum SeededBug implements KnownMistake {
     FLUSHER_THAT_REPORTS_TOO_EARLY(
@@ -404,7 +404,7 @@ enum SeededBug implements KnownMistake {
     private final Supplier<Defect> defect;
 
     /**
-     * @param rows of {@code docs/internals/raft-bugs.md}; empty if it is in none
+     * @param rows of {@code raft-bugs.md}; empty if it is in none
      * @param rules what may find it
      */
     SeededBug(

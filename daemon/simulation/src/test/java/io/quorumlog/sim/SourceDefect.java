@@ -2115,7 +2115,7 @@ enum SourceDefect implements KnownMistake {
     private final String replacement;
 
     /**
-     * @param rows of {@code docs/internals/raft-bugs.md}
+     * @param rows of {@code raft-bugs.md}
      * @param rules what may find it
      * @param source below {@code io/quorumlog}
      * @param text whole tokens that occur there exactly once; white space and comments do not matter
