@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * <p>Real writes compile the same code, and the warm-up would take the CPU from them, so it waits for a pause in them. Only its
  * essential jobs also run beside writes, because a follower may have to take over. A restarted member runs those at once. A member
  * with an empty log waits first, because its cluster is probably new, so that all members are compiling.
+ *
+ * <p>Lower compilation thresholds are not used, because they add little and delay the start. Nor is the JDK's AOT
+ * cache, because the image's build would have to train it on a cluster under load, and it cannot be combined with an
+ * {@code -Xshare} option.
  */
 @NullMarked
 final class WarmUp {
