@@ -56,7 +56,8 @@ final class Announcement {
 
     private String subject() {
         final Job job = result.job();
-        final String name = job.shownType().map(type -> "the '" + type + "' ").orElse("") + job;
+        final String name =
+                RunState.of(job).shownType().map(type -> "the '" + type + "' ").orElse("") + job;
         // If the report had no effect, the number may be that of another worker's attempt.
         final int attempt = confirmation.answer() == Answer.LOST ? 0 : confirmation.attempt;
         return attempt == 0 ? name : "attempt " + attempt + " of " + name;

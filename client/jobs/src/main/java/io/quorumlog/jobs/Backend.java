@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Where a client's validated calls go: to the cluster, or to the {@link Recorder} of a test. Thread-safe. */
 interface Backend {
-    void declare(String queue, QueueOptions options);
+    void declare(String queue, Declaration options);
 
     void raiseDefaultAttempts(String queue, int attempts);
 

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** One call that retries or cancels all jobs in a state. */
 final class BulkActions {
-    private final JobQueue queue;
+    private final TrackedQueue queue;
     private final JobStore store;
     private final Action action;
     private final List<JobState> states;
@@ -18,10 +18,10 @@ final class BulkActions {
     private long superseded;
     private long uncertain;
 
-    BulkActions(final JobQueue queue, final Action action, final JobState state) {
+    BulkActions(final TrackedQueue queue, final Action action, final JobState state) {
         this.queue = queue;
         this.action = action;
-        store = queue.jobStore();
+        store = queue.store();
         states = action.checked(state);
     }
 
@@ -33,7 +33,7 @@ final class BulkActions {
             newest.ifPresent(this::changeUpTo);
         } catch (JobsException e) {
             final String message = "the call has failed after changing at least " + changed + " jobs: ";
-            throw new JobsException(e.kind(), message + e.getMessage()).causedBy(e);
+            throw Errors.of(e.kind(), message + e.getMessage(), e);
         }
         return new BulkResult(changed, refused, superseded, uncertain);
     }

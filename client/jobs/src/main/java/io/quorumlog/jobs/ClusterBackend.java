@@ -15,27 +15,35 @@ import org.jspecify.annotations.Nullable;
 final class ClusterBackend implements Backend {
     private static final int PAGE = 100;
 
-    private final Jobs jobs;
+    private final Link link;
+    private final QueueSetup setup;
+    private final Warnings warnings;
+    private final Calls calls;
+    private final Producer producer;
     private final KeyCancellations cancellations;
 
-    ClusterBackend(final Jobs jobs) {
-        this.jobs = jobs;
-        cancellations = new KeyCancellations(jobs.link, jobs.setup);
+    ClusterBackend(final ClientParts client, final Calls calls) {
+        link = client.link();
+        setup = client.setup();
+        warnings = client.warnings();
+        this.calls = calls;
+        producer = new Producer(link, setup);
+        cancellations = new KeyCancellations(link, setup);
     }
 
     @Override
-    public void declare(final String queue, final QueueOptions options) {
+    public void declare(final String queue, final Declaration options) {
         if (options.isTracked()) {
             cancellations.assumeTracked(queue);
         }
-        if (options.isLazy) {
-            jobs.setup.declareLater(queue, options.values);
+        if (options.isLazy()) {
+            setup.declareLater(queue, options.values());
             return;
         }
-        jobs.link.retry(() -> {
-            final List<Map<String, String>> applied = jobs.setup.declareIfLazy(queue);
-            if (applied.isEmpty() || !applied.get(applied.size() - 1).equals(options.values)) {
-                jobs.setup.declare(queue, options.values);
+        link.retry(() -> {
+            final List<Map<String, String>> applied = setup.declareIfLazy(queue);
+            if (applied.isEmpty() || !applied.get(applied.size() - 1).equals(options.values())) {
+                setup.declare(queue, options.values());
             }
             return true;
         });
@@ -43,13 +51,13 @@ final class ClusterBackend implements Backend {
 
     @Override
     public void raiseDefaultAttempts(final String queue, final int attempts) {
-        jobs.setup.raiseDefaultAttempts(queue, attempts);
+        setup.raiseDefaultAttempts(queue, attempts);
     }
 
     @Override
     public void declareNow(final List<String> lazyQueues) {
-        jobs.link.retry(() -> {
-            jobs.setup.declareAllIfLazy(lazyQueues);
+        link.retry(() -> {
+            setup.declareAllIfLazy(lazyQueues);
             return true;
         });
     }
@@ -59,8 +67,8 @@ final class ClusterBackend implements Backend {
         if (!all.isEmpty() && all.get(0).isTracked()) {
             cancellations.assumeTracked(all.get(0).queue());
         }
-        final List<Receipt> receipts = jobs.calls.track(() -> jobs.producer.send(all, deduplicationId));
-        jobs.warnings.onAdded(all);
+        final List<Receipt> receipts = calls.track(() -> producer.send(all, deduplicationId));
+        warnings.onAdded(all);
         return receipts;
     }
 
@@ -71,7 +79,7 @@ final class ClusterBackend implements Backend {
 
     @Override
     public List<ScheduledJob> scheduled(final String queue, final int most) {
-        jobs.link.retry(() -> jobs.setup.checked(queue, true));
+        link.retry(() -> setup.checked(queue, true));
         final String stream = NewJob.scheduledStream(queue);
         final Map<String, ScheduledJob> found = new LinkedHashMap<>();
         String cursor = "0";
@@ -84,7 +92,7 @@ final class ClusterBackend implements Backend {
                 final String id = Replies.text(Replies.list(entry).get(0));
                 for (final Reply message : Replies.list(messages.next())) {
                     final Reply fields = Replies.list(message).get(1);
-                    final Job job = new Job(queue, Fields.jobId(id, fields), Fields.decode(fields), () -> 0);
+                    final Job job = new RunState(queue, Fields.jobId(id, fields), Fields.decode(fields), () -> 0).job;
                     found.put(id, describe(job, Replies.list(entry)));
                 }
             }
@@ -98,31 +106,31 @@ final class ClusterBackend implements Backend {
                 .map(entry -> Replies.text(Replies.list(entry).get(0)))
                 .map(id -> List.<Object>of("XRANGE", stream, id, id))
                 .toList();
-        return jobs.link.retry(() -> jobs.link.callAll(commands));
+        return link.retry(() -> link.callAll(commands));
     }
 
     private static ScheduledJob describe(final Job job, final List<Reply> entry) {
-        job.skippedRuns = Replies.number(entry.get(2));
+        RunState.of(job).skippedRuns = Replies.number(entry.get(2));
         final Optional<Instant> next = entry.get(1) instanceof Reply.Number time
                 ? Optional.of(Instant.ofEpochMilli(time.value()))
                 : Optional.empty();
         final Optional<String> rule =
-                job.reserved(Fields.TIME).filter(Fields::isRule).map(Overlap::withoutSuffix);
+                RunState.of(job).reserved(Fields.TIME).filter(Fields::isRule).map(Fields::withoutOverlap);
         return new ScheduledJob(job, next, rule);
     }
 
     private List<Reply> read(final Object... command) {
-        return Replies.list(jobs.link.retry(() -> jobs.link.call(command)));
+        return Replies.list(link.retry(() -> link.call(command)));
     }
 
     @Override
     public JobCounts counts(final String queue, final @Nullable String group) {
-        return jobs.link.retry(() -> readCounts(queue, jobs.setup.group(queue, group)));
+        return link.retry(() -> readCounts(queue, setup.group(queue, group)));
     }
 
     private JobCounts readCounts(final String queue, final String group) {
-        final Map<String, Reply> states = Replies.map(jobs.link.call("XINFO", "WAITING", queue, group, "FULL"));
-        final Map<String, Reply> policy = Replies.map(jobs.link.call("XINFO", "CONFIG", queue, group));
+        final Map<String, Reply> states = Replies.map(link.call("XINFO", "WAITING", queue, group, "FULL"));
+        final Map<String, Reply> policy = Replies.map(link.call("XINFO", "CONFIG", queue, group));
         final String deadLetters = Replies.text(policy.get("deadletter"));
         final long moved = deadLetters.isEmpty() ? 0 : length(deadLetters);
         return new JobCounts(
@@ -134,18 +142,17 @@ final class ClusterBackend implements Backend {
     }
 
     private long length(final String stream) {
-        return Replies.number(jobs.link.call("XLEN", stream));
+        return Replies.number(link.call("XLEN", stream));
     }
 
     @Override
     public List<FailedAttempt> failures(final String queue, final @Nullable String group, final String messageId) {
-        return new History(jobs.link, jobs.setup, queue).ofMessage(messageId, group);
+        return new History(link, setup, queue).ofMessage(messageId, group);
     }
 
     @Override
     public List<WorkerInfo> workers(final String queue, final @Nullable String group) {
-        final Reply consumers =
-                jobs.link.retry(() -> jobs.link.call("XINFO", "CONSUMERS", queue, jobs.setup.group(queue, group)));
+        final Reply consumers = link.retry(() -> link.call("XINFO", "CONSUMERS", queue, setup.group(queue, group)));
         return Replies.list(consumers).stream()
                 .map(Replies::map)
                 .filter(consumer -> WorkerInfo.isLive(Replies.number(consumer.get("idle"))))
@@ -157,14 +164,14 @@ final class ClusterBackend implements Backend {
 
     @Override
     public JobStore store(final String queue) {
-        return new ClusterStore(jobs.link, jobs.setup, queue);
+        return new ClusterStore(link, setup, queue);
     }
 
     @Override
     public void setPaused(final String queue, final @Nullable String group, final boolean isPaused) {
         final String action = isPaused ? "PAUSE" : "RESUME";
         try {
-            jobs.link.retry(() -> jobs.link.call("XGROUP", action, queue, jobs.setup.group(queue, group)));
+            link.retry(() -> link.call("XGROUP", action, queue, setup.group(queue, group)));
         } catch (JobsException e) {
             throw Remedies.ifForbidden(e, "grant the right manage=" + queue + ", or the role append");
         }
@@ -172,14 +179,13 @@ final class ClusterBackend implements Backend {
 
     @Override
     public boolean isPaused(final String queue, final @Nullable String group) {
-        final Reply states = jobs.link.retry(
-                () -> jobs.link.call("XINFO", "WAITING", queue, jobs.setup.group(queue, group), "FULL"));
+        final Reply states = link.retry(() -> link.call("XINFO", "WAITING", queue, setup.group(queue, group), "FULL"));
         return Replies.number(Replies.map(states).get("paused-since")) != 0;
     }
 
     @Override
     public void ping() {
-        jobs.link.call("DBSIZE");
+        link.call("DBSIZE");
     }
 
     @Override
@@ -189,6 +195,6 @@ final class ClusterBackend implements Backend {
 
     @Override
     public void close() {
-        jobs.link.close();
+        link.close();
     }
 }

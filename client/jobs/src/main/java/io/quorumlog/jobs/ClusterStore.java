@@ -42,7 +42,7 @@ final class ClusterStore implements JobStore {
         if (isNewestFirst) {
             command.add("REV");
         }
-        states.forEach(state -> command.add(state.word()));
+        states.forEach(state -> command.add(States.word(state)));
         final List<Reply> page = link.retry(() -> read(command));
         final List<JobRecord> jobs = Replies.list(page.get(1)).stream()
                 .map(job -> JobRecords.decode(job, null))
@@ -151,11 +151,11 @@ final class ClusterStore implements JobStore {
             if (option != null) {
                 command.add(option);
             }
-            states.forEach(state -> command.add(state.word()));
+            states.forEach(state -> command.add(States.word(state)));
         }
 
         Answer answerFrom(final Reply reply) {
-            hasLostReply |= reply instanceof Reply.Failure failure && new JobsException(failure.text()).isUncertain();
+            hasLostReply |= reply instanceof Reply.Failure failure && Errors.isUncertain(Errors.of(failure.text()));
             if (hasLostReply && !mayRepeat) {
                 return Answer.UNCERTAIN;
             }
@@ -164,7 +164,8 @@ final class ClusterStore implements JobStore {
                 return Answer.CHANGED;
             }
             final String reason = Replies.text(parts.get(1));
-            final boolean isGone = reason.equals(JobState.CANCELED.word()) || reason.equals(JobState.UNKNOWN.word());
+            final boolean isGone =
+                    reason.equals(States.word(JobState.CANCELED)) || reason.equals(States.word(JobState.UNKNOWN));
             final Answer answer = Answer.declined(reason);
             // The latest job's state does not show whether the lost request has canceled an earlier one.
             final boolean mayHaveChanged = isGone || (reachesEarlier && answer.effect() == Effect.NOT_FOUND);

@@ -15,8 +15,8 @@ final class Completion {
 
     Completion(final Job job) {
         this.job = job;
-        isTracked = job.isTracked();
-        result = isTracked ? job.result().map(Link::bytesOf).orElse(null) : null;
+        isTracked = RunState.of(job).isTracked();
+        result = isTracked ? job.result().map(Fields::bytesOf).orElse(null) : null;
         if (resultBytes() > MAX_RESULT_BYTES) {
             drop("it has " + resultBytes() + " bytes, and the limit is 64 KiB; store large results elsewhere");
         }
@@ -50,7 +50,7 @@ final class Completion {
 
     /** Returns whether the command has changed, so that a repeat may avoid this error. Failing would repeat finished work. */
     boolean adaptTo(final JobsException error) {
-        if (resultBytes() == 0 || error.kind() != JobsException.Kind.OTHER || error.hasCode("CONFLICT")) {
+        if (resultBytes() == 0 || error.kind() != JobsException.Kind.OTHER || Errors.hasCode(error, "CONFLICT")) {
             return false;
         }
         drop(String.valueOf(error.getMessage()));

@@ -22,7 +22,7 @@ final class ConnectionLimit {
             return OF_WORKERS.contains(command) || of(command).tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw JobsException.interrupted().causedBy(e);
+            throw Errors.causedBy(Errors.interrupted(), e);
         }
     }
 

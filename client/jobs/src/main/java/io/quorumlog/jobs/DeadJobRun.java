@@ -28,8 +28,9 @@ final class DeadJobRun extends JobRun {
         final Death death = letter.death();
         final boolean isPlain = held.jobId.equals(held.id.id());
         final String id = isPlain ? death.id() : held.jobId;
-        return new Job(death.queue(), id, letter.fields(), () -> receiver.attempt(held), client.middleware())
-                .asDead(death);
+        return new RunState(death.queue(), id, letter.fields(), () -> receiver.attempt(held), client.middleware())
+                .asDead(death)
+                .job;
     }
 
     @Override
@@ -45,7 +46,7 @@ final class DeadJobRun extends JobRun {
         if (call > DeadLetterGroups.MAX_CALLS) {
             throw JobFailure.reject(DeadLetterGroups.MAX_CALLS + " calls have failed or crashed");
         }
-        if (call == 0 || job.stopRequest.reason() != null) {
+        if (call == 0 || RunState.of(job).stopRequest.reason() != null) {
             throw JobFailure.postpone(PAUSE);
         }
         super.dispatch(dispatcher);

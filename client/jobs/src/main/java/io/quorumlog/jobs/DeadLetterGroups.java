@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and checks the consumer groups in which onDead reads dead letters. They neither trim nor copy a letter. */
-final class DeadLetterGroups implements Policies.Source {
+final class DeadLetterGroups implements PolicySource {
     /** A letter is given up after so many calls, because each may crash the process with its other jobs. */
     static final int MAX_CALLS = 10;
 
@@ -35,9 +35,9 @@ final class DeadLetterGroups implements Policies.Source {
     }
 
     @Override
-    public List<Policy> policies(final List<JobQueue> queues, final @Nullable String ownGroup) {
+    public List<Policy> policies(final List<NamedQueue> queues, final @Nullable String ownGroup) {
         final List<List<Object>> reads = new ArrayList<>();
-        for (final JobQueue queue : queues) {
+        for (final NamedQueue queue : queues) {
             // No message has this ID, so this only checks the right to consume.
             reads.add(List.of("XACK", streamOf(queue.name()), group, "0-0"));
             reads.add(creation(queue.name()).words());
@@ -58,7 +58,7 @@ final class DeadLetterGroups implements Policies.Source {
 
     private Policy open(final String queue, final Reply right, final Reply ofRead) {
         if (right instanceof Reply.Failure refusal) {
-            throw Remedies.ifForbidden(new JobsException(refusal.text()), "onDead needs consume on " + streamOf(queue));
+            throw Remedies.ifForbidden(Errors.of(refusal.text()), "onDead needs consume on " + streamOf(queue));
         }
         final Map<String, Reply> reply =
                 ofRead instanceof Reply.Failure ? creation(queue).apply(link) : Replies.map(ofRead);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses an attempt's retry policy and time limit, and then calls the middleware and the handler. Thread-safe. */
 final class Dispatcher {
-    private final @Nullable JobRouter router;
+    private final @Nullable Routes router;
     private final HandlerRules defaults;
     private final JobHandler wrapped;
     private final Set<List<String>> warnings = ConcurrentHashMap.newKeySet();
@@ -18,7 +18,7 @@ final class Dispatcher {
     /** The defaults are the worker's. */
     Dispatcher(final JobHandler handler, final HandlerRules defaults, final MiddlewareChain middleware) {
         this.defaults = defaults;
-        router = handler instanceof JobRouter routes ? routes : null;
+        router = handler instanceof Routes routes ? routes : null;
         wrapped = middleware.around(Objects.requireNonNull(handler, "handler"));
     }
 
@@ -63,11 +63,11 @@ final class Dispatcher {
     }
 
     void call(final Job job, final QueueSetup.Policy policy) throws Exception {
-        final JobRouter.Route route = router == null ? null : router.routeOf(job);
-        job.queueAttempts = policy.attempts();
+        final Routes.Route route = router == null ? null : router.routeOf(job);
+        RunState.of(job).queueAttempts = policy.attempts();
         // A router inside another handler shows its route only when the job reaches it.
-        job.onRoute = rules -> {
-            if (!rules.equals(job.chosenRules)) {
+        RunState.of(job).onRoute = rules -> {
+            if (!rules.equals(RunState.of(job).chosenRules)) {
                 choose(job, policy, List.of(rules));
             }
         };
@@ -77,7 +77,7 @@ final class Dispatcher {
 
     /** Takes each option from the first source that has it. */
     private void choose(final Job job, final QueueSetup.Policy policy, final List<HandlerRules> sources) {
-        job.chosenRules = sources.get(0);
+        RunState.of(job).chosenRules = sources.get(0);
         RetryRules retry = null;
         Duration timeLimit = null;
         for (final HandlerRules source : sources) {
@@ -90,16 +90,16 @@ final class Dispatcher {
                     checkCeiling(policy, source.owner(), retry);
                 }
             } catch (Throwable thrown) {
-                job.isUnhandled = true;
+                RunState.of(job).isUnhandled = true;
                 throw new IllegalStateException(
                         "could not get the retry policy or the time limit of " + source.owner(), thrown);
             }
         }
         if (retry != null) {
-            job.retry = retry;
+            RunState.of(job).retry = retry;
         }
         if (timeLimit != null) {
-            job.timeLimit = timeLimit;
+            RunState.of(job).timeLimit = timeLimit;
         }
     }
 }

@@ -19,7 +19,7 @@ record Ending(Outcome outcome, @Nullable Report report) {
         }
         final JobFailure chosen = JobFailure.find(error).orElse(null);
         if (chosen != null) {
-            final long delayMs = Report.delayMs(chosen.delay());
+            final long delayMs = RetryRules.delayMs(chosen.delay());
             return switch (chosen.outcome()) {
                 case POSTPONED -> new Ending(Outcome.POSTPONED, new Report(Report.Kind.RELEASE, delayMs, null));
                 case REJECTED -> recorded(job, error, Outcome.REJECTED, Report.rejection(Reasons.of(chosen)));
@@ -46,15 +46,17 @@ record Ending(Outcome outcome, @Nullable Report report) {
 
     /** A job that this worker can't read keeps the queue's policy, so that a newer one can get it. */
     private static @Nullable RetryRules policyOf(final Job job, final Throwable error) {
-        final RetryRules retry = job.retry;
-        return retry == null || job.isUnhandled || Reasons.isCausedBy(error, job.decodeError) ? null : retry;
+        final RetryRules retry = RunState.of(job).retry;
+        return retry == null || RunState.of(job).isUnhandled || Reasons.isCausedBy(error, RunState.of(job).decodeError)
+                ? null
+                : retry;
     }
 
     private static Ending recorded(final Job job, final Throwable error, final Outcome outcome, final Report report) {
         final RetryRules retry = policyOf(job, error);
         final int attempts = retry == null || retry.attempts() == 0
-                ? job.queueAttempts
-                : Math.min(retry.attempts(), job.queueAttempts);
+                ? RunState.of(job).queueAttempts
+                : Math.min(retry.attempts(), RunState.of(job).queueAttempts);
         return new Ending(outcome, report.withDetails(new Report.Details(Stacks.of(error), attempts)));
     }
 
@@ -64,7 +66,7 @@ record Ending(Outcome outcome, @Nullable Report report) {
             if (retry.isExhausted(attempt)) {
                 return Report.rejection(report.reason());
             }
-            if (report.delayMs() != null || attempt >= job.queueAttempts) {
+            if (report.delayMs() != null || attempt >= RunState.of(job).queueAttempts) {
                 return report;
             }
             try {

@@ -134,7 +134,7 @@ final class Fetcher {
             ledger.onDelivered(read(consumer, options, queues));
             batchLimit = Math.min(slots, batchLimit + 1);
         } catch (JobsException e) {
-            if (e.isReplyTooLarge()) {
+            if (Errors.isReplyTooLarge(e)) {
                 batchLimit = Math.max(1, most / 2);
             }
             throw e;
@@ -151,7 +151,7 @@ final class Fetcher {
         try {
             reply = link.call(command.toArray());
         } catch (JobsException e) {
-            if (e.isUncertain()) {
+            if (Errors.isUncertain(e)) {
                 ledger.retire(consumer);
                 nextRecoveryNs = System.nanoTime();
             }

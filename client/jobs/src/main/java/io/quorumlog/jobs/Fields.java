@@ -99,4 +99,21 @@ final class Fields {
     static boolean isRule(final String time) {
         return time.matches("(?is)\\s*(cron|every).*");
     }
+
+    /** Adds to the text of a rule what it does if its runs overlap. */
+    static String withOverlap(final String rule, final Overlap overlap) {
+        return switch (overlap) {
+            case ALLOW -> rule;
+            case SKIP_IF_WAITING -> rule + " skip-if-waiting";
+            case SKIP_IF_UNFINISHED -> rule + " skip-if-unfinished";
+        };
+    }
+
+    static String withoutOverlap(final String rule) {
+        return rule.replaceFirst(" skip-if-\\w+$", "");
+    }
+
+    static byte[] bytesOf(final Object word) {
+        return word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8);
+    }
 }

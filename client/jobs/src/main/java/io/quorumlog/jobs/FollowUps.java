@@ -16,9 +16,8 @@ final class FollowUps {
     synchronized void add(final NewJob job) {
         final long total = bytes + encodedSize(job.command());
         if (jobs.size() == MAX_JOBS || total > MAX_BYTES) {
-            throw new JobsException(
-                    "a job's follow-ups and its acknowledgment are limited to 20,000 commands and 10 MiB; "
-                            + "let a follow-up job add the rest");
+            throw Errors.of("a job's follow-ups and its acknowledgment are limited to 20,000 commands and 10 MiB; "
+                    + "let a follow-up job add the rest");
         }
         jobs.add(job);
         bytes = total;
@@ -39,7 +38,7 @@ final class FollowUps {
     static long encodedSize(final List<Object> command) {
         long size = ("*" + command.size() + "\r\n").length();
         for (final Object word : command) {
-            final int length = Link.bytesOf(word).length;
+            final int length = Fields.bytesOf(word).length;
             size += ("$" + length + "\r\n\r\n").length() + (long) length;
         }
         return size;

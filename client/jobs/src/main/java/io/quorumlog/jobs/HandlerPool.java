@@ -60,7 +60,7 @@ final class HandlerPool {
 
     private Job startRun(final HeldJob held) {
         final JobRun run = newRun.apply(held, receiver);
-        if (run.job.isTracked()) {
+        if (RunState.of(run.job).isTracked()) {
             progress.watch(held, run.job);
         }
         held.failAsHung = run::failAsHung;

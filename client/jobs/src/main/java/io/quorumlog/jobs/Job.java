@@ -11,67 +11,22 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job. It is thread-safe. */
 public final class Job {
     private static final int MAX_PROGRESS_BYTES = 256;
-    private static final int MAX_SHOWN_CHARS = 200;
 
-    final FollowUps followUps = new FollowUps();
-    final StopRequest stopRequest = new StopRequest();
-    volatile boolean hasEnded;
+    final RunState state;
 
-    /** Whether its type has no handler, or its payload could not be decoded. */
-    volatile boolean isUnhandled;
-
-    /** The latest error of {@link #decode}, from which a handler may recover. */
-    volatile @Nullable Throwable decodeError;
-
-    /** This is kept here for {@link ScheduledJob}, because a further component would break record patterns. */
-    volatile long skippedRuns;
-
-    volatile Runnable onProgress = () -> {};
-
-    /** Finds the last progress of any attempt. It is null for a job that a test has made. */
-    volatile @Nullable Supplier<Optional<String>> storedProgress;
-
-    // The dispatcher sets these.
-    volatile @Nullable RetryRules retry;
-    volatile @Nullable Duration timeLimit;
-    volatile int queueAttempts = Integer.MAX_VALUE;
-    volatile @Nullable HandlerRules chosenRules;
-    volatile @Nullable Consumer<HandlerRules> onRoute;
-
-    private final String queue;
-    private final String id;
-    private final Map<String, byte[]> stored;
-    private final IntSupplier attempt;
-    private final MiddlewareChain middleware;
-    private volatile @Nullable Death death;
     private volatile @Nullable String result;
     private volatile @Nullable String progress;
     private volatile boolean hasSkippedProgress;
 
-    Job(final String queue, final String id, final Map<String, byte[]> stored, final IntSupplier attempt) {
-        this(queue, id, stored, attempt, MiddlewareChain.EMPTY);
-    }
-
-    Job(
-            final String queue,
-            final String id,
-            final Map<String, byte[]> stored,
-            final IntSupplier attempt,
-            final MiddlewareChain middleware) {
-        this.queue = queue;
-        this.id = id;
-        this.stored = stored;
-        this.attempt = attempt;
-        this.middleware = middleware;
+    Job(final RunState state) {
+        this.state = state;
     }
 
     /** Returns a job on its first attempt, with which a test can call a handler without a cluster. */
@@ -81,51 +36,41 @@ public final class Job {
 
     /** Returns the same on another attempt. */
     public static Job of(final Map<String, ?> fields, final int attempt) {
-        return new Job("test", "0-1", Fields.encode(fields), () -> attempt);
+        return new RunState("test", "0-1", Fields.encode(fields), () -> attempt).job;
     }
 
     /** Returns the same with an answer for {@link #isLastAttempt}, which is otherwise false. */
     public static Job of(final Map<String, ?> fields, final int attempt, final boolean isLastAttempt) {
         final Job job = of(fields, attempt);
         if (isLastAttempt) {
-            job.queueAttempts = attempt;
+            job.state.queueAttempts = attempt;
         }
         return job;
     }
 
     /** Returns a job with which a test can call the handler for {@link Worker.Builder#onDead}. */
     public static Job dead(final Map<String, ?> fields, final Death death) {
-        return new Job(death.queue(), death.id(), Fields.encode(fields), () -> 1).asDead(death);
-    }
-
-    Job asDead(final Death details) {
-        death = details;
-        return this;
+        return new RunState(death.queue(), death.id(), Fields.encode(fields), () -> 1).asDead(death).job;
     }
 
     /** Returns how it has died, if it was passed to {@link Worker.Builder#onDead}. Its attempts are then the calls of that handler. */
     public Optional<Death> death() {
-        return Optional.ofNullable(death);
+        return Optional.ofNullable(state.death);
     }
 
     /** Returns the name of its queue. */
     public String queue() {
-        return queue;
+        return state.queue;
     }
 
     /** Returns its ID in the queue, which all attempts share. A tracked job's equals {@link JobHandle#id}. */
     public String id() {
-        return id;
-    }
-
-    /** Only a tracked job's ID has a colon. A dead job stores no result or progress. */
-    boolean isTracked() {
-        return id.indexOf(':') >= 0 && death == null;
+        return state.id;
     }
 
     /** Returns a copy of its fields. */
     public Map<String, byte[]> fields() {
-        final Map<String, byte[]> fields = new LinkedHashMap<>(stored);
+        final Map<String, byte[]> fields = new LinkedHashMap<>(state.stored);
         fields.keySet().removeAll(Set.of(Fields.TIME, Fields.KEY));
         fields.replaceAll((name, value) -> value.clone());
         return fields;
@@ -133,7 +78,7 @@ public final class Job {
 
     /** Returns a field, or throws a {@link NoSuchElementException}. */
     public byte[] bytes(final String field) {
-        final byte[] value = stored.get(field);
+        final byte[] value = state.stored.get(field);
         if (value == null || field.equals(Fields.TIME) || field.equals(Fields.KEY)) {
             throw new NoSuchElementException(this + " has no field '" + field + "'");
         }
@@ -147,7 +92,7 @@ public final class Job {
 
     /** Returns a field as UTF-8, if the job has it. */
     public Optional<String> optionalText(final String field) {
-        return field.equals(Fields.TIME) || field.equals(Fields.KEY) ? Optional.empty() : reserved(field);
+        return field.equals(Fields.TIME) || field.equals(Fields.KEY) ? Optional.empty() : state.reserved(field);
     }
 
     /** Decodes the field {@code data} without a {@link JobType}. If that fails, the queue's retry policy applies, so that a newer worker can get the job. */
@@ -155,7 +100,7 @@ public final class Job {
         try {
             return decoder.apply(bytes(Fields.DATA));
         } catch (Throwable thrown) {
-            decodeError = thrown;
+            state.decodeError = thrown;
             throw thrown;
         }
     }
@@ -165,47 +110,38 @@ public final class Job {
         return optionalText(Fields.TYPE);
     }
 
-    /** Returns the start of its type for a message, because a sender can choose any length. */
-    Optional<String> shownType() {
-        return type().map(type -> type.substring(0, Math.min(type.length(), MAX_SHOWN_CHARS)));
-    }
-
     /** Returns the key under which it was scheduled or submitted. */
     public Optional<String> key() {
-        return reserved(Fields.KEY);
+        return state.reserved(Fields.KEY);
     }
 
     /** Returns the time for which it was scheduled. */
     public Optional<Instant> dueAt() {
-        return reserved(Fields.TIME)
+        return state.reserved(Fields.TIME)
                 .filter(time -> time.matches("\\d{13,14}"))
                 .map(time -> Instant.ofEpochMilli(Long.parseLong(time)));
     }
 
-    Optional<String> reserved(final String field) {
-        return Optional.ofNullable(stored.get(field)).map(value -> new String(value, UTF_8));
-    }
-
     /** Asks the cluster for the number of this attempt, which counts from 1. It is 0 if the job is no longer pending. */
     public int attempt() {
-        return attempt.getAsInt();
+        return state.attempt.getAsInt();
     }
 
     /** Asks the cluster whether a failure now would be final, by the retry policy or by the queue's attempts. */
     public boolean isLastAttempt() {
         final int number = attempt();
-        final RetryRules policy = retry;
-        return number >= queueAttempts || (policy != null && policy.isExhausted(number));
+        final RetryRules policy = state.retry;
+        return number >= state.queueAttempts || (policy != null && policy.isExhausted(number));
     }
 
     /** Returns whether the handler should stop. Once it has seen true, it has not finished its job, even if it returns. */
     public boolean isCanceled() {
-        return stopRequest.notice() != null;
+        return state.stopRequest.notice() != null;
     }
 
     /** Returns why the handler should stop, if it should. Seeing a reason has the same effect as with {@link #isCanceled}. */
     public Optional<CancelReason> cancelReason() {
-        return Optional.ofNullable(stopRequest.notice());
+        return Optional.ofNullable(state.stopRequest.notice());
     }
 
     /**
@@ -224,17 +160,17 @@ public final class Job {
 
     private void add(final String target, final Map<String, ?> fields, final @Nullable String time) {
         Objects.requireNonNull(target, "target");
-        final NewJob job = middleware.send(target, fields, encoded -> new NewJob(target, encoded, time, null));
-        if (hasEnded) {
+        final NewJob job = state.middleware.send(target, fields, encoded -> new NewJob(target, encoded, time, null));
+        if (state.hasEnded) {
             throw new IllegalStateException("the handler of " + this + " has ended, so it can't add a follow-up job");
         }
-        followUps.add(job);
+        state.followUps.add(job);
     }
 
     /** Returns the follow-up jobs so far, for a test. */
     public List<Job> followUps() {
-        return followUps.jobs().stream()
-                .map(job -> new Job(job.queue(), "0-1", job.fields(), () -> 1))
+        return state.followUps.jobs().stream()
+                .map(job -> new RunState(job.queue(), "0-1", job.fields(), () -> 1).job)
                 .toList();
     }
 
@@ -244,7 +180,7 @@ public final class Job {
      * @throws IllegalStateException if the handler has ended
      */
     public void setResult(final String text) {
-        if (hasEnded) {
+        if (state.hasEnded) {
             throw new IllegalStateException("the handler of " + this + " has ended, so it can't set a result");
         }
         result = Objects.requireNonNull(text, "text");
@@ -261,9 +197,9 @@ public final class Job {
      */
     public void setProgress(final String text) {
         final int bytes = text.getBytes(UTF_8).length;
-        if (bytes <= MAX_PROGRESS_BYTES || !isTracked()) {
+        if (bytes <= MAX_PROGRESS_BYTES || !state.isTracked()) {
             progress = text;
-            onProgress.run();
+            state.onProgress.run();
         } else if (!hasSkippedProgress) {
             hasSkippedProgress = true;
             Log.warn("the progress of " + this + " is skipped: it has " + bytes + " bytes, and the limit is "
@@ -281,7 +217,7 @@ public final class Job {
      * older than the work that was done, or missing. A job from {@link #of} returns what was set last.
      */
     public Optional<String> lastProgress() {
-        final Supplier<Optional<String>> source = storedProgress;
+        final Supplier<Optional<String>> source = state.storedProgress;
         return source == null ? progress() : source.get();
     }
 
@@ -302,6 +238,6 @@ public final class Job {
 
     @Override
     public String toString() {
-        return (death == null ? "job " : "dead job ") + id + " of '" + queue + "'";
+        return (state.death == null ? "job " : "dead job ") + state.id + " of '" + state.queue + "'";
     }
 }

@@ -72,18 +72,18 @@ public final class JobHandle {
      * the right {@code read} on the queue's schedule.
      */
     public JobStatus status() {
-        final JobRecord job = queue.find(List.of(reference), true).get(0);
-        return new JobStatus(queue, job.isUntracked ? new RecurringJobs(queue).describe(job) : job);
+        final JobRecord job = queue.tracked.find(List.of(reference), true).get(0);
+        return new JobStatus(queue, job.isUntracked ? new RecurringJobs(queue.tracked).describe(job) : job);
     }
 
     /** Lists the job's failed attempts, like {@link JobQueue#failures}. */
     public List<FailedAttempt> failures() {
         final JobReference exact = reference.id() == null ? latest().reference : reference;
-        return queue.jobStore().failures(exact);
+        return queue.tracked.store().failures(exact);
     }
 
     private JobRecord latest() {
-        return queue.find(List.of(reference), false).get(0);
+        return queue.tracked.find(List.of(reference), false).get(0);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class JobHandle {
      * @throws WaitTimeoutException if the job has not ended by then
      */
     public JobStatus await(final Duration timeout) throws InterruptedException {
-        return startWait(timeout).get();
+        return startWait(timeout).get(this::outcome);
     }
 
     /**
@@ -114,17 +114,32 @@ public final class JobHandle {
 
     /** Does the same with a timeout, like {@link #await(Duration)}. */
     public CompletableFuture<JobStatus> awaitAsync(final Duration timeout) {
-        return startWait(timeout).toFuture();
+        return startWait(timeout).toFuture(this::outcome);
     }
 
     private JobWait startWait(final Duration timeout) {
-        final JobWait wait = new JobWait(queue, reference, timeout, System.nanoTime());
+        final JobWait wait = new JobWait(queue.tracked, reference, timeout, System.nanoTime());
         if (reference.isPlain()) {
-            wait.fail(new JobsException(this + " is not tracked, so it can't be awaited; add such jobs with submit"));
+            wait.fail(Errors.of(this + " is not tracked, so it can't be awaited; add such jobs with submit"));
         } else {
             queue.jobs.poller.add(wait);
         }
         return wait;
+    }
+
+    /** The errors are created here, so that they have the caller's stack trace. */
+    private JobStatus outcome(final JobWait wait) {
+        final JobRecord job = wait.lastAnswer();
+        if (job == null || !JobWait.isFinal(job)) {
+            final JobStatus last = job == null ? null : new JobStatus(queue, job);
+            throw new WaitTimeoutException(wait.describeTimeout(toString(), job), last);
+        }
+        queue.jobs.warnings.onLookedUp(queue.name(), job.reference);
+        final JobStatus status = new JobStatus(queue, job);
+        if (job.state != JobState.DONE) {
+            throw new JobNotDoneException(status);
+        }
+        return status;
     }
 
     /**
@@ -173,36 +188,37 @@ public final class JobHandle {
             return send(Action.CANCEL, reference, states);
         }
         // A repeat by key could reach the job's successor.
-        final JobRecord latest = queue.findSilently(List.of(reference), false).get(0);
+        final JobRecord latest =
+                queue.tracked.findSilently(List.of(reference), false).get(0);
         if (latest.isUntracked) {
             return Answer.UNTRACKED;
         }
         if (latest.state == JobState.UNKNOWN) {
-            queue.refusePlainId(Objects.requireNonNull(reference.key()));
+            queue.tracked.refusePlainId(Objects.requireNonNull(reference.key()));
         }
         final boolean isFoundByKey = Objects.equals(latest.reference.key(), reference.key());
         return isFoundByKey
-                ? queue.jobStore().cancelWithEarlier(latest.reference, states)
+                ? queue.tracked.store().cancelWithEarlier(latest.reference, states)
                 : send(Action.CANCEL, latest.reference, states);
     }
 
     private Answer sendRetry(final List<JobState> states) {
         final Answer answer = reference.id() == null ? retryLatest(states) : send(Action.RETRY, reference, states);
         final boolean mayBeRule = answer.equals(reference.isPlain() ? Answer.RECURRING : Answer.UNTRACKED);
-        return mayBeRule ? new RecurringJobs(queue).runNow(reference, states, answer) : answer;
+        return mayBeRule ? new RecurringJobs(queue.tracked).runNow(reference, states, answer) : answer;
     }
 
     private Answer retryLatest(final List<JobState> states) {
         final JobRecord latest = latest();
         if (latest.state == JobState.UNKNOWN) {
-            return latest.isUntracked ? Answer.UNTRACKED : Answer.declined(latest.state.word());
+            return latest.isUntracked ? Answer.UNTRACKED : Answer.declined(States.word(latest.state));
         }
         return send(Action.RETRY, latest.reference, states);
     }
 
     private Answer send(final Action action, final JobReference exact, final List<JobState> states) {
         final List<Answer> answers = new ArrayList<>();
-        queue.jobStore().change(action, List.of(exact), states, answers::add);
+        queue.tracked.store().change(action, List.of(exact), states, answers::add);
         return answers.get(0);
     }
 

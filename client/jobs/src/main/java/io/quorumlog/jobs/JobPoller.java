@@ -36,7 +36,7 @@ final class JobPoller {
     @SuppressWarnings("FutureReturnValueIgnored") // Removing a wait can't fail.
     synchronized void add(final JobWait wait) {
         if (isClosed) {
-            wait.fail(JobsException.closed());
+            wait.fail(Errors.closed());
             return;
         }
         if (!isRunning) {
@@ -86,7 +86,7 @@ final class JobPoller {
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, leftNs);
             } catch (InterruptedException e) {
-                failAll(new JobsException("the polling thread was interrupted").causedBy(e));
+                failAll(Errors.of("the polling thread was interrupted", e));
             }
         }
         isRunning = false;
@@ -123,20 +123,20 @@ final class JobPoller {
         try {
             final List<JobReference> references =
                     batch.stream().map(JobWait::reference).toList();
-            final List<JobRecord> jobs = first.queue.jobStore().poll(references, isFull);
+            final List<JobRecord> jobs = first.queue.store().poll(references, isFull);
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).onAnswer(jobs.get(i), sentNs);
             }
         } catch (JobsException e) {
             batch.forEach(wait -> wait.onError(e, sentNs));
         } catch (RuntimeException | Error e) {
-            batch.forEach(wait -> wait.fail(new JobsException("the poll has failed with " + e).causedBy(e)));
+            batch.forEach(wait -> wait.fail(Errors.of("the poll has failed with " + e, e)));
         }
     }
 
     synchronized void close() {
         isClosed = true;
-        failAll(JobsException.closed());
+        failAll(Errors.closed());
     }
 
     private void failAll(final JobsException error) {

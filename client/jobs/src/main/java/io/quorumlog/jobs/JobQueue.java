@@ -31,12 +31,15 @@ public final class JobQueue {
     final @Nullable String group;
 
     final Jobs jobs;
+    final TrackedQueue tracked;
     private final String name;
 
     JobQueue(final Jobs jobs, final String name, final @Nullable String group) {
         this.jobs = jobs;
         this.name = Objects.requireNonNull(name, "name");
         this.group = group;
+        tracked =
+                new TrackedQueue(name, jobs.backend.store(name), jobs.link, jobs.warnings, jobs.backend.runsWorkers());
     }
 
     /** Returns its name. */
@@ -104,7 +107,7 @@ public final class JobQueue {
         JobReference.checkedText("key", key);
         final Map<String, byte[]> encoded = Fields.encode(fields);
         final Overlap overlap = Objects.requireNonNullElse(rule.overlap, Overlap.SKIP_IF_WAITING);
-        store(new NewJob(name, encoded, rule + overlap.suffix, key), null);
+        store(new NewJob(name, encoded, Fields.withOverlap(rule.toString(), overlap), key), null);
     }
 
     private String add(final Map<String, ?> fields, final @Nullable String time, final @Nullable String key) {
@@ -174,16 +177,16 @@ public final class JobQueue {
      * each page when it needs it. It never misses a job that stays within the states, but may return one twice.
      */
     public Stream<JobStatus> listJobs(final JobState... states) {
-        return list(false, JobState.selection(states));
+        return list(false, States.selection(states));
     }
 
     /** Does the same for one state, newest first. It can miss a job that moves. */
     public Stream<JobStatus> listNewestFirst(final JobState state) {
-        return list(true, JobState.selection(state));
+        return list(true, States.selection(state));
     }
 
     private Stream<JobStatus> list(final boolean isNewestFirst, final List<JobState> states) {
-        return new JobPages(jobStore(), JobStore.MAX_RECORDS, isNewestFirst, states)
+        return new JobPages(tracked.store(), JobStore.MAX_RECORDS, isNewestFirst, states)
                 .jobs()
                 .map(job -> new JobStatus(this, job));
     }
@@ -191,27 +194,13 @@ public final class JobQueue {
     /** {@linkplain JobHandle#retry Retries} the jobs that are in this state now, oldest first. A dead job must be its key's latest. */
     public BulkResult retryAll(final JobState state) {
         jobs.directSendListener.run();
-        return jobs.calls.track(new BulkActions(this, JobStore.Action.RETRY, state)::run);
+        return jobs.calls.track(new BulkActions(tracked, JobStore.Action.RETRY, state)::run);
     }
 
     /** {@linkplain JobHandle#cancel Cancels} the jobs that are in this state now, oldest first. */
     public BulkResult cancelAll(final JobState state) {
         jobs.directSendListener.run();
-        return jobs.calls.track(new BulkActions(this, JobStore.Action.CANCEL, state)::run);
-    }
-
-    JobStore jobStore() {
-        return jobs.backend.store(name);
-    }
-
-    List<JobRecord> find(final List<JobReference> references, final boolean isFull) {
-        final List<JobRecord> found = findSilently(references, isFull);
-        found.forEach(job -> jobs.warnings.onLookedUp(name, job));
-        return found;
-    }
-
-    List<JobRecord> findSilently(final List<JobReference> references, final boolean isFull) {
-        return jobs.link.retry(() -> jobStore().find(references, isFull));
+        return jobs.calls.track(new BulkActions(tracked, JobStore.Action.CANCEL, state)::run);
     }
 
     /**
@@ -224,56 +213,16 @@ public final class JobQueue {
      */
     public Cancellation cancel(final String key) {
         jobs.directSendListener.run();
-        return jobs.calls.track(() -> isOnlyAnId(key) ? cancelById(key) : cancelByKey(key));
+        return jobs.calls.track(() -> tracked.isOnlyAnId(key) ? cancelById(key) : cancelByKey(key));
     }
 
     private Cancellation cancelByKey(final String key) {
         final Cancellation result = jobs.backend.cancel(name, key);
         if (result != Cancellation.CANCELED) {
-            refusePlainId(key);
-            refuseHiddenId(key);
+            tracked.refusePlainId(key);
+            tracked.refuseHiddenId(key);
         }
         return result;
-    }
-
-    /** Such an ID can't be followed: a scheduled job gets another one when it is due, and two of a queue's streams can have the same. */
-    void refusePlainId(final String key) {
-        if (jobStore().isPlainId(key)) {
-            throw new IllegalArgumentException(
-                    "cancel needs a key, but " + key + " is the ID of a plain job, which still runs;"
-                            + " add the job with submit or schedule, and cancel its key");
-        }
-    }
-
-    /** Throws if the key may be a tracked job's ID, and this user lacks the right to find that out. */
-    private void refuseHiddenId(final String key) {
-        try {
-            if (JobReference.isIssuedId(key)) {
-                findSilently(List.of(JobReference.ofKeyOrLongId(key)), false);
-            }
-        } catch (JobsException e) {
-            if (e.kind() == JobsException.Kind.FORBIDDEN) {
-                throw Remedies.ifForbidden(e, "to cancel a job by its ID, grant the right read=" + name);
-            }
-        }
-    }
-
-    /** This is decided before any change, because after a lost reply, a canceled key would seem unused. */
-    boolean isOnlyAnId(final String text) {
-        if (!JobReference.isIssuedId(text)) {
-            return false;
-        }
-        try {
-            final JobRecord job =
-                    find(List.of(JobReference.ofKeyOrLongId(text)), false).get(0);
-            return job.state != JobState.UNKNOWN && text.equals(job.reference.id());
-        } catch (JobsException e) {
-            if (e.isRetriable()) {
-                throw e;
-            }
-            // The queue may be plain, or the user may have only the right to cancel by key.
-            return false;
-        }
     }
 
     private Cancellation cancelById(final String id) {

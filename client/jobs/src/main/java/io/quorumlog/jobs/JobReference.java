@@ -64,7 +64,7 @@ record JobReference(
     }
 
     static boolean isKey(final String text) {
-        return !text.isEmpty() && Link.bytesOf(text).length <= MAX_KEY_BYTES && isWellFormed(text);
+        return !text.isEmpty() && Fields.bytesOf(text).length <= MAX_KEY_BYTES && isWellFormed(text);
     }
 
     /** UTF-8 encoding replaces an unpaired surrogate with a question mark, so different keys would become equal. */
@@ -83,7 +83,8 @@ record JobReference(
 
     static String checkedKey(final String key) {
         if (!isKey(checkedText("key", key))) {
-            throw new IllegalArgumentException("a key must have 1 to 1,024 bytes, but has " + Link.bytesOf(key).length);
+            throw new IllegalArgumentException(
+                    "a key must have 1 to 1,024 bytes, but has " + Fields.bytesOf(key).length);
         }
         return key;
     }

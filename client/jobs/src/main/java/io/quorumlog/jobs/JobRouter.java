@@ -1,12 +1,6 @@
 package io.quorumlog.jobs;
 
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A handler that passes each job to the handler of its {@link JobType}. If there is none, the attempt fails and the job is retried,
@@ -24,10 +18,7 @@ public final class JobRouter implements JobHandler {
         void handle(T payload, Job job) throws Exception;
     }
 
-    record Route(JobHandler handler, HandlerRules rules) {}
-
-    private final Map<String, Route> routes = new ConcurrentHashMap<>();
-    private final AtomicReference<@Nullable Route> fallback = new AtomicReference<>();
+    private final Routes routes = new Routes();
 
     /** Creates a router without handlers. */
     public JobRouter() {}
@@ -50,9 +41,7 @@ public final class JobRouter implements JobHandler {
 
     /** Does the same with options. */
     public JobRouter on(final String type, final HandlerOptions options, final JobHandler handler) {
-        if (routes.putIfAbsent(type, newRoute(handler, options, "the job type '" + type + "'")) != null) {
-            throw new IllegalArgumentException("the job type '" + type + "' already has a handler");
-        }
+        routes.add(type, handler, (HandlerRules) options);
         return this;
     }
 
@@ -63,42 +52,17 @@ public final class JobRouter implements JobHandler {
 
     /** Does the same with options. */
     public JobRouter otherwise(final HandlerOptions options, final JobHandler handler) {
-        if (!fallback.compareAndSet(null, newRoute(handler, options, "the route for all other jobs"))) {
-            throw new IllegalArgumentException("the router already has a handler for all other jobs");
-        }
+        routes.addFallback(handler, (HandlerRules) options);
         return this;
-    }
-
-    private static Route newRoute(final JobHandler handler, final HandlerOptions options, final String owner) {
-        return new Route(Objects.requireNonNull(handler, "handler"), ((HandlerRules) options).ownedBy(owner));
-    }
-
-    @Nullable
-    Route routeOf(final Job job) {
-        return job.type().map(routes::get).orElse(fallback.get());
-    }
-
-    Stream<HandlerRules> allRules() {
-        return Stream.concat(routes.values().stream(), Stream.ofNullable(fallback.get()))
-                .map(Route::rules);
     }
 
     @Override
     public void handle(final Job job) throws Exception {
-        final Route route = routeOf(job);
-        if (route != null) {
-            final Consumer<HandlerRules> onRoute = job.onRoute;
-            if (onRoute != null) {
-                onRoute.accept(route.rules());
-            }
-            route.handler().handle(job);
-        } else if (job.death().isEmpty()) {
-            job.isUnhandled = true;
-            throw new IllegalStateException("this worker has no handler for " + describeType(job));
-        }
+        routes.handle(job);
     }
 
-    private static String describeType(final Job job) {
-        return job.shownType().map(type -> "the job type '" + type + "'").orElse("jobs without a type");
+    /** A worker needs a router's routes, because it chooses a job's options before it calls the middleware. */
+    static JobHandler unwrap(final JobHandler handler) {
+        return handler instanceof JobRouter router ? router.routes : handler;
     }
 }

@@ -64,7 +64,7 @@ sealed class JobRun permits DeadJobRun {
         this.client = client;
         this.listener = listener;
         this.job = job;
-        job.storedProgress = this::readLastProgress;
+        RunState.of(job).storedProgress = this::readLastProgress;
     }
 
     /** A dead job keeps the progress of its last attempt. */
@@ -78,7 +78,8 @@ sealed class JobRun permits DeadJobRun {
     }
 
     private static Job newJob(final HeldJob held, final Receiver receiver, final ClientParts client) {
-        return new Job(held.id.queue(), held.jobId, held.fields, () -> receiver.attempt(held), client.middleware());
+        return new RunState(held.id.queue(), held.jobId, held.fields, () -> receiver.attempt(held), client.middleware())
+                .job;
     }
 
     /** If the job's follow-ups must wait, the run joins the deferred runs, which end it later. */
@@ -88,9 +89,9 @@ sealed class JobRun permits DeadJobRun {
             callHandler(dispatcher);
             if (error != null) {
                 fail(error, cancellation);
-            } else if (job.followUps.isEmpty()) {
+            } else if (RunState.of(job).followUps.isEmpty()) {
                 outcome = Outcome.DONE;
-                report = job.isTracked() ? Report.of(completion()) : Report.COMPLETE;
+                report = RunState.of(job).isTracked() ? Report.of(completion()) : Report.COMPLETE;
             } else {
                 isDeferred = !finishWithFollowUps(deferredRuns);
             }
@@ -154,7 +155,7 @@ sealed class JobRun permits DeadJobRun {
 
     /** The next attempt can resume from it, so the report must not overtake it. */
     private void keepProgress() {
-        if (job.isTracked()) {
+        if (RunState.of(job).isTracked()) {
             held.finalProgress = job.progress().orElse(null);
         }
     }
@@ -236,7 +237,7 @@ sealed class JobRun permits DeadJobRun {
                     storeFollowUps();
                     return true;
                 } catch (JobsException e) {
-                    if (e.kind() == JobsException.Kind.FULL || e.hasCode("TRYAGAIN")) {
+                    if (e.kind() == JobsException.Kind.FULL || Errors.hasCode(e, "TRYAGAIN")) {
                         defer();
                         deferredRuns.onRefused(this, e);
                         return false;
@@ -253,10 +254,10 @@ sealed class JobRun permits DeadJobRun {
     }
 
     private void defer() {
-        targets = job.followUps.jobs().stream().map(NewJob::stream).collect(Collectors.toSet());
+        targets = RunState.of(job).followUps.jobs().stream().map(NewJob::stream).collect(Collectors.toSet());
         final long ownBytes =
                 held.fields.values().stream().mapToLong(value -> value.length).sum();
-        receiver.ledger.defer(held, ownBytes + job.followUps.bytes());
+        receiver.ledger.defer(held, ownBytes + RunState.of(job).followUps.bytes());
     }
 
     /** Returns the streams that the follow-ups of a deferred run go to. */
@@ -279,7 +280,7 @@ sealed class JobRun permits DeadJobRun {
     }
 
     private void sendTransaction() {
-        final List<NewJob> followUps = job.followUps.jobs();
+        final List<NewJob> followUps = RunState.of(job).followUps.jobs();
         final List<List<Object>> commands = new ArrayList<>();
         commands.add(completion().command(receiver.policyOf(held), held.id.id(), held.consumer));
         followUps.forEach(next -> commands.add(next.command()));
@@ -295,12 +296,12 @@ sealed class JobRun permits DeadJobRun {
             mayBeStored = false;
             client.warnings().onAdded(followUps);
         } catch (JobsException e) {
-            if (e.isRetriable()) {
-                mayBeStored |= isSent && e.isUncertain();
+            if (Errors.isRetriable(e)) {
+                mayBeStored |= isSent && Errors.isUncertain(e);
                 countsAsStored = mayBeStored;
                 throw e;
             }
-            if (e.hasCode("CONFLICT") || e.kind() == JobsException.Kind.CLOSED) {
+            if (Errors.hasCode(e, "CONFLICT") || e.kind() == JobsException.Kind.CLOSED) {
                 outcome = mayBeStored ? Outcome.DONE : Outcome.LOST;
             } else if (isSent && completion().adaptTo(e)) {
                 sendTransaction();

@@ -1,8 +1,5 @@
 package io.quorumlog.jobs;
 
-import java.util.List;
-import java.util.Locale;
-
 /** The state of a job. In the first four, it is unfinished. */
 public enum JobState {
     /** It waits for its time. */
@@ -25,18 +22,5 @@ public enum JobState {
     /** Returns whether the job is scheduled, ready, running or retrying. */
     public boolean isUnfinished() {
         return compareTo(RETRYING) <= 0;
-    }
-
-    String word() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Checks the states by which a caller selects jobs. */
-    static List<JobState> selection(final JobState... states) {
-        final List<JobState> selected = List.of(states);
-        if (selected.contains(UNKNOWN)) {
-            throw new IllegalArgumentException("nothing is stored of an UNKNOWN job, so name another state");
-        }
-        return selected;
     }
 }

@@ -13,7 +13,7 @@ public final class JobStatus {
 
     JobStatus(final JobQueue queue, final JobRecord found) {
         if (found.isUntracked) {
-            throw Remedies.untracked(queue.name(), found);
+            throw Remedies.untracked(queue.name(), found.reference);
         }
         this.queue = queue;
         this.found = found;
@@ -116,7 +116,7 @@ public final class JobStatus {
      */
     public Job job() {
         if (found.areFieldsDropped) {
-            throw new JobsException("the fields of " + handle()
+            throw Errors.of("the fields of " + handle()
                     + " were dropped, because they exceed 64 KiB, the cluster lacked room, or an operator deleted it");
         }
         return storedJob();
@@ -124,18 +124,18 @@ public final class JobStatus {
 
     private Job storedJob() {
         final Map<String, byte[]> fields = requireFull();
-        final Job job = new Job(queue.name(), id().orElseThrow(), fields, this::attempts);
-        job.hasEnded = true;
-        job.storedProgress = this::lastProgress;
+        final Job job = new RunState(queue.name(), id().orElseThrow(), fields, this::attempts).job;
+        job.state.hasEnded = true;
+        job.state.storedProgress = this::lastProgress;
         return job;
     }
 
     private Map<String, byte[]> requireFull() {
         if (state() == JobState.UNKNOWN) {
-            throw new JobsException(this + ", so it has no fields");
+            throw Errors.of(this + ", so it has no fields");
         }
         if (found.fields == null) {
-            throw new JobsException("the status of a timeout has no type, fields or result; call handle.status()");
+            throw Errors.of("the status of a timeout has no type, fields or result; call handle.status()");
         }
         return found.fields;
     }
@@ -152,11 +152,11 @@ public final class JobStatus {
         }
         requireFull();
         if (found.isResultDropped) {
-            throw new JobsException(this + ", but its result was dropped, because it exceeds 64 KiB or the cluster"
+            throw Errors.of(this + ", but its result was dropped, because it exceeds 64 KiB or the cluster"
                     + " lacked room; store large results elsewhere");
         }
         if (found.result == null) {
-            throw new JobsException(this + ", but has no result; its handler must call job.setResult");
+            throw Errors.of(this + ", but has no result; its handler must call job.setResult");
         }
         return found.result;
     }
@@ -168,6 +168,6 @@ public final class JobStatus {
 
     @Override
     public String toString() {
-        return handle() + " is " + state().word();
+        return handle() + " is " + States.word(state());
     }
 }

@@ -21,7 +21,7 @@ interface JobStore {
         RETRY;
 
         List<JobState> checked(final JobState... states) {
-            final List<JobState> selected = JobState.selection(states);
+            final List<JobState> selected = States.selection(states);
             if (this == RETRY && !defaultStates().containsAll(selected)) {
                 throw new IllegalArgumentException(
                         "a retry takes the states " + defaultStates() + ", but got " + selected);
@@ -51,7 +51,7 @@ interface JobStore {
         static final Answer RECURRING = declined("recurring");
 
         static Answer declined(final String reason) {
-            return new Answer(JobRefusedException.isRefusal(reason) ? Effect.REFUSED : Effect.NOT_FOUND, reason);
+            return new Answer(Remedies.REFUSALS.containsKey(reason) ? Effect.REFUSED : Effect.NOT_FOUND, reason);
         }
     }
 

@@ -84,16 +84,16 @@ public final class JobType<T> {
     public T payload(final Job job) {
         final String actual = job.type().orElse(name);
         if (!actual.equals(name)) {
-            job.isUnhandled = true;
+            job.state.isUnhandled = true;
             throw new IllegalArgumentException(job + " has the type '" + actual + "', and not '" + name + "'");
         }
         try {
             return codec.decoder.apply(job.text(Fields.DATA));
         } catch (Exception e) {
-            job.isUnhandled = true;
+            job.state.isUnhandled = true;
             throw new IllegalArgumentException("the payload for " + this + " can't be decoded: " + e, e);
         } catch (Error e) {
-            job.isUnhandled = true;
+            job.state.isUnhandled = true;
             throw e;
         }
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One wait for a job. It decides when the {@link JobPoller} asks next, and how the wait ends. */
@@ -27,7 +28,7 @@ final class JobWait {
     /** The common pool can be occupied by the application, and on two cores it is replaced by a new thread for each task. */
     private static final Executor CALLBACKS = Threads.onDemand("callback");
 
-    final JobQueue queue;
+    final TrackedQueue queue;
     final long number = NUMBERS.incrementAndGet();
 
     /** This has its own timeout, because a silent leader blocks the poller. Its value means nothing. */
@@ -46,10 +47,10 @@ final class JobWait {
     private volatile @Nullable JobsException outage;
     private volatile @Nullable JobsException failure;
 
-    JobWait(final JobQueue queue, final JobReference asked, final Duration timeout, final long nowNs) {
+    JobWait(final TrackedQueue queue, final JobReference asked, final Duration timeout, final long nowNs) {
         this.queue = queue;
         this.asked = asked;
-        final Duration longest = queue.jobs.backend.runsWorkers() ? FOREVER : LONGEST_IN_TESTS;
+        final Duration longest = queue.runsWorkers() ? FOREVER : LONGEST_IN_TESTS;
         timeoutNs = timeout.isNegative()
                 ? 0
                 : Collections.min(List.of(timeout, longest)).toNanos();
@@ -91,12 +92,12 @@ final class JobWait {
         // Otherwise the full record decides.
     }
 
-    private static boolean isFinal(final JobRecord job) {
+    static boolean isFinal(final JobRecord job) {
         return job.state == JobState.UNKNOWN || (!job.state.isUnfinished() && job.fields != null);
     }
 
     void onError(final JobsException error, final long sentNs) {
-        if (error.isRetriable()) {
+        if (Errors.isRetriable(error)) {
             outage = error;
             planNextPoll(sentNs);
         } else {
@@ -125,10 +126,10 @@ final class JobWait {
         ended.complete(true);
     }
 
-    JobStatus get() throws InterruptedException {
+    <T> T get(final Function<JobWait, T> outcome) throws InterruptedException {
         try {
             ended.get();
-            return outcome();
+            return outcome.apply(this);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         } finally {
@@ -138,48 +139,37 @@ final class JobWait {
 
     /** Another thread completes the future, so that its callbacks can't hold up the polls. */
     @SuppressWarnings("FutureReturnValueIgnored") // Ending a wait can't fail.
-    CompletableFuture<JobStatus> toFuture() {
-        final CompletableFuture<JobStatus> future = ended.thenApplyAsync(_ -> outcome(), CALLBACKS);
+    <T> CompletableFuture<T> toFuture(final Function<JobWait, T> outcome) {
+        final CompletableFuture<T> future = ended.thenApplyAsync(_ -> outcome.apply(this), CALLBACKS);
         future.whenComplete((status, error) -> end());
         return future;
     }
 
-    /** The errors are created here, so that they have the caller's stack trace. */
-    private JobStatus outcome() {
+    /** Returns the last answer of a wait that has ended, or throws its error with the caller's stack trace. */
+    @Nullable
+    JobRecord lastAnswer() {
         final JobsException error = failure;
         if (error != null) {
-            throw new JobsException(error.kind(), String.valueOf(error.getMessage())).causedBy(error);
+            throw Errors.of(error.kind(), String.valueOf(error.getMessage()), error);
         }
-        final JobRecord job = last;
-        if (job == null || !isFinal(job)) {
-            throw timeout(job == null ? null : new JobStatus(queue, job));
-        }
-        queue.jobs.warnings.onLookedUp(queue.name(), job);
-        final JobStatus status = new JobStatus(queue, job);
-        if (job.state != JobState.DONE) {
-            throw new JobNotDoneException(status);
-        }
-        return status;
+        return last;
     }
 
-    private WaitTimeoutException timeout(final @Nullable JobStatus status) {
+    String describeTimeout(final String subject, final @Nullable JobRecord job) {
         final List<String> parts = new ArrayList<>();
         final long timeoutMs = TimeUnit.NANOSECONDS.toMillis(timeoutNs);
-        parts.add("the wait for " + new JobHandle(queue, asked, null) + " has timed out after " + timeoutMs + " ms");
-        parts.add(
-                status == null
-                        ? "no poll was answered"
-                        : "the job was " + status.state().word());
+        parts.add("the wait for " + subject + " has timed out after " + timeoutMs + " ms");
+        parts.add(job == null ? "no poll was answered" : "the job was " + States.word(job.state));
         final JobsException error = outage;
         if (error != null) {
             parts.add("the last error was: " + error.getMessage());
-        } else if (status == null) {
+        } else if (job == null) {
             parts.add("the leader is silent, or this client has too many waits for its " + JobPoller.LOOKUPS_PER_SECOND
                     + " polls per second");
         }
-        if (!queue.jobs.backend.runsWorkers()) {
+        if (!queue.runsWorkers()) {
             parts.add("the test client runs jobs only in drain");
         }
-        return new WaitTimeoutException(String.join("; ", parts), status);
+        return String.join("; ", parts);
     }
 }

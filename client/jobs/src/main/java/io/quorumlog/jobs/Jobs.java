@@ -27,7 +27,6 @@ public final class Jobs implements AutoCloseable {
 
     final Link link;
     final QueueSetup setup;
-    final Producer producer;
     final Warnings warnings;
     final MiddlewareChain middleware;
     final ClientParts parts;
@@ -47,10 +46,9 @@ public final class Jobs implements AutoCloseable {
         this.link = link;
         this.middleware = new MiddlewareChain(middleware);
         setup = new QueueSetup(link);
-        producer = new Producer(link, setup);
         warnings = new Warnings(link, setup);
         parts = new ClientParts(link, setup, warnings, this.middleware);
-        backend = recorder == null ? new ClusterBackend(this) : recorder;
+        backend = recorder == null ? new ClusterBackend(parts, calls) : recorder;
     }
 
     /** Uses the variables that the CLI reads, such as {@code QUORUMLOG_SERVERS}, or else the local cluster. It connects on first use. */
@@ -97,9 +95,10 @@ public final class Jobs implements AutoCloseable {
      * level 13. With {@link QueueOptions#lazy}, it does not wait for the cluster.
      */
     public JobQueue declare(final String name, final QueueOptions options) {
-        final JobQueue queue = new JobQueue(this, name, options.values.get("group"));
-        options.validate(name);
-        backend.declare(name, options);
+        final Declaration declaration = options.declaration();
+        final JobQueue queue = new JobQueue(this, name, declaration.values().get("group"));
+        declaration.validate(name);
+        backend.declare(name, declaration);
         return queue;
     }
 

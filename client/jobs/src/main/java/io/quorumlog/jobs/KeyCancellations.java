@@ -41,7 +41,7 @@ final class KeyCancellations {
     private Cancellation repeat(final Supplier<Boolean> attempt) {
         final boolean[] isUncertain = {false};
         final boolean isCanceled = link.retry(attempt, failure -> {
-            isUncertain[0] |= failure.isUncertain();
+            isUncertain[0] |= Errors.isUncertain(failure);
             return true;
         });
         if (isCanceled) {
@@ -67,7 +67,7 @@ final class KeyCancellations {
             return Replies.number(Replies.list(replies.get(0)).get(0)) > 0 || Replies.number(replies.get(1)) > 0;
         } catch (JobsException e) {
             // A right on the schedule alone is enough for a plain job.
-            if (!e.hasCode("NOGROUP") && !e.hasCode("NOPERM")) {
+            if (!Errors.hasCode(e, "NOGROUP") && !Errors.hasCode(e, "NOPERM")) {
                 throw e;
             }
             settings.remove(queue);

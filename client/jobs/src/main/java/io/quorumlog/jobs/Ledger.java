@@ -184,7 +184,7 @@ final class Ledger {
         } else if (job.state == State.RUNNING || job.state == State.DEFERRED) {
             job.ownership = Ownership.OWNED;
             // The cluster forgets the progress when it delivers a job again.
-            Objects.requireNonNull(job.run).onProgress.run();
+            RunState.of(Objects.requireNonNull(job.run)).onProgress.run();
         } else {
             job.ownership = Ownership.REDELIVERED;
         }
@@ -271,14 +271,14 @@ final class Ledger {
     synchronized void enterHandler(final HeldJob job) {
         job.thread = Thread.currentThread();
         if (job.cancellation != null) {
-            Objects.requireNonNull(job.run).stopRequest.make(job.cancellation, job.thread);
+            RunState.of(Objects.requireNonNull(job.run)).stopRequest.make(job.cancellation, job.thread);
         }
     }
 
     /** Returns why the run was canceled. Afterwards the thread is no longer interrupted. */
     synchronized @Nullable CancelReason leaveHandler(final HeldJob job) {
         job.state = State.FINISHING;
-        Objects.requireNonNull(job.run).hasEnded = true;
+        RunState.of(Objects.requireNonNull(job.run)).hasEnded = true;
         Thread.interrupted();
         return job.cancellation;
     }
@@ -347,13 +347,23 @@ final class Ledger {
             return;
         }
         job.cancellation = cause;
-        Objects.requireNonNull(job.run).stopRequest.make(cause, job.thread);
-        Log.warn("the handler of " + job + " is canceled, because " + cause.explanation);
+        RunState.of(Objects.requireNonNull(job.run)).stopRequest.make(cause, job.thread);
+        Log.warn("the handler of " + job + " is canceled, because " + explanationOf(cause));
+    }
+
+    private static String explanationOf(final CancelReason cause) {
+        return switch (cause) {
+            case LOST -> "this worker has lost the job";
+            case EXPIRED -> "the job could not be renewed within its timeout";
+            case TIME_LIMIT -> "its time limit is over";
+            case CLOSING -> "the worker is closing, and its grace period is over";
+        };
     }
 
     synchronized void enforceTimeLimits() {
         for (final HeldJob job : held.values()) {
-            final Duration timeLimit = job.isInHandler() ? Objects.requireNonNull(job.run).timeLimit : null;
+            final Duration timeLimit =
+                    job.isInHandler() ? RunState.of(Objects.requireNonNull(job.run)).timeLimit : null;
             if (timeLimit == null || since(job.startedNs).compareTo(timeLimit) < 0) {
                 continue;
             }

@@ -1,7 +1,5 @@
 package io.quorumlog.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorumlog.client.AccessException;
 import io.quorumlog.client.JobConnections;
 import io.quorumlog.client.QuorumLogClient;
@@ -25,8 +23,6 @@ import java.util.function.Supplier;
 
 /** Sends commands to the leader. Only {@link #retry} repeats one that may have run, so callers see every lost reply. Thread-safe. */
 class Link {
-    static final System.Logger LOG = System.getLogger("io.quorumlog.jobs");
-
     /** The longest pause, wait for a connection, and search for the leader. */
     private static final Duration LONGEST_PREPARATION = Duration.ofSeconds(7);
 
@@ -75,8 +71,8 @@ class Link {
         while (replies.size() < commands.size()) {
             final int end = Math.min(commands.size(), replies.size() + PAGE);
             for (final Reply reply : pipeline(commands.subList(replies.size(), end))) {
-                if (reply instanceof Reply.Failure failure && new JobsException(failure.text()).isRetriable()) {
-                    throw new JobsException(failure.text());
+                if (reply instanceof Reply.Failure failure && Errors.isRetriable(Errors.of(failure.text()))) {
+                    throw Errors.of(failure.text());
                 }
                 replies.add(reply);
             }
@@ -107,22 +103,18 @@ class Link {
         final List<byte[][]> encoded = new ArrayList<>();
         for (final List<Object> words : commands) {
             final byte[][] command = new byte[words.size()][];
-            Arrays.setAll(command, i -> bytesOf(words.get(i)));
+            Arrays.setAll(command, i -> Fields.bytesOf(words.get(i)));
             encoded.add(command);
         }
         return encoded;
     }
 
-    static byte[] bytesOf(final Object word) {
-        return word instanceof byte[] bytes ? bytes : word.toString().getBytes(UTF_8);
-    }
-
     void requireUsable() {
         if (isClosed && (areConnectionsClosed || !isForWorker.get())) {
-            throw JobsException.closed();
+            throw Errors.closed();
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw JobsException.interrupted();
+            throw Errors.interrupted();
         }
     }
 
@@ -133,7 +125,7 @@ class Link {
 
     /** Returns the error of a call that gets no connection. */
     JobsException busy() {
-        return new JobsException(busyReason);
+        return Errors.of(busyReason);
     }
 
     private List<Reply> send(final String name, final List<List<Object>> commands) {
@@ -146,11 +138,11 @@ class Link {
         } catch (UnavailableException e) {
             final String reason = "NOLEADER " + e.getMessage();
             busyReason = reason;
-            throw new JobsException(reason).causedBy(e);
+            throw Errors.of(reason, e);
         } catch (AccessException e) {
-            throw new JobsException(JobsException.Kind.UNAUTHENTICATED, String.valueOf(e.getMessage())).causedBy(e);
+            throw Errors.of(JobsException.Kind.UNAUTHENTICATED, String.valueOf(e.getMessage()), e);
         } catch (QuorumLogException e) {
-            throw new JobsException(String.valueOf(e.getMessage())).causedBy(e);
+            throw Errors.of(String.valueOf(e.getMessage()), e);
         } finally {
             limit.release(name);
         }
@@ -208,7 +200,7 @@ class Link {
         final CallTime time = CallTime.of(timeout, /* whileMoving= */ false);
         final Attempt<T> last = Retries.SPARING.run(time, () -> tryOnce(attempt, mayRepeat), Attempt::mayRepeat);
         if (last.mayRepeat() && time.isLeft()) {
-            throw JobsException.interrupted(); // Nothing else ends the repeats early.
+            throw Errors.interrupted(); // Nothing else ends the repeats early.
         }
         return last.outcome().get();
     }
@@ -221,7 +213,7 @@ class Link {
             final Supplier<T> failure = () -> {
                 throw e;
             };
-            return new Attempt<>(failure, mayRepeat.test(e) && e.isRetriable() && mayRetry.get());
+            return new Attempt<>(failure, mayRepeat.test(e) && Errors.isRetriable(e) && mayRetry.get());
         }
     }
 

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * control a terminal.
  */
 final class Log {
+    static final System.Logger LOG = System.getLogger("io.quorumlog.jobs");
+
     /** Control characters, the separators of lines and paragraphs, and the controls of bidirectional text. */
     private static final Pattern CONTROLS =
             Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]");
@@ -42,7 +44,7 @@ final class Log {
 
     /** Adds the reason to the message, because many log formats and alerts show nothing else. */
     static void failure(final Level level, final String message, final Throwable error) {
-        write(level, message + ": " + Reasons.of(error), EscapedError.ifNeeded(error));
+        write(level, message + ": " + Reasons.of(error), PackageAccess.get().escapeIfNeeded(error));
     }
 
     private static void write(final Level level, final String text, final @Nullable Throwable error) {
@@ -54,12 +56,12 @@ final class Log {
                 error.printStackTrace(System.err);
             }
         } else {
-            Link.LOG.log(level, message, error);
+            LOG.log(level, message, error);
         }
     }
 
     private static boolean usesDefaultLogging() {
-        final Module backend = Link.LOG.getClass().getModule();
+        final Module backend = LOG.getClass().getModule();
         return "java.logging".equals(backend.getName()) && System.getProperty("java.util.logging.manager") == null;
     }
 

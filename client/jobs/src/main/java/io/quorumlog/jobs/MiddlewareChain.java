@@ -60,7 +60,7 @@ final class MiddlewareChain {
 
     private void run(final int depth, final Job job, final JobHandler handler) throws Exception {
         if (depth == layers.size()) {
-            job.stopRequest.call(handler, job);
+            RunState.of(job).stopRequest.call(handler, job);
             return;
         }
         final Middleware layer = layers.get(depth);
@@ -72,8 +72,8 @@ final class MiddlewareChain {
                     run(depth + 1, job, handler);
                 } catch (Throwable thrown) {
                     // The layer may replace a decoder's error with one that does not name it as its cause.
-                    if (Reasons.isCausedBy(thrown, job.decodeError)) {
-                        job.isUnhandled = true;
+                    if (Reasons.isCausedBy(thrown, RunState.of(job).decodeError)) {
+                        RunState.of(job).isUnhandled = true;
                     }
                     error.set(thrown);
                     throw thrown;

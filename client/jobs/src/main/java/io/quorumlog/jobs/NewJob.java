@@ -1,10 +1,10 @@
 package io.quorumlog.jobs;
 
-import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +19,29 @@ record NewJob(
         Map<String, byte[]> fields,
         @Nullable String time,
         @Nullable String key,
-        Submission.@Nullable Mode mode,
+        @Nullable Mode mode,
         @Nullable String predecessor) {
+    /** What a submission does if its key has a job. */
+    enum Mode {
+        UNTIL_ENDED("ended"),
+        UNTIL_STARTED("started"),
+        REPLACE("replace");
+
+        /** The value of the outbox's column submit. */
+        final String inOutbox;
+
+        Mode(final String inOutbox) {
+            this.inOutbox = inOutbox;
+        }
+
+        static Mode ofOutbox(final String value) {
+            return Stream.of(values())
+                    .filter(mode -> mode.inOutbox.equals(value))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
     /** What the framing adds to a field, and to the rest of the command. */
     private static final int FIELD_BYTES = 32;
 
@@ -39,7 +60,7 @@ record NewJob(
             final Map<String, byte[]> fields,
             final @Nullable String time,
             final @Nullable String key,
-            final Submission.@Nullable Mode mode) {
+            final @Nullable Mode mode) {
         this(queue, fields, time, key, mode, null);
     }
 
@@ -99,9 +120,9 @@ record NewJob(
         final List<Object> words = new ArrayList<>(List.of("XJOBADD", queue, Objects.requireNonNull(key)));
         if (predecessor != null) {
             words.addAll(List.of("AFTER", predecessor));
-        } else if (mode == Submission.Mode.REPLACE) {
+        } else if (mode == Mode.REPLACE) {
             words.addAll(List.of("REPLACE", "RETRYING"));
-        } else if (mode == Submission.Mode.UNTIL_STARTED) {
+        } else if (mode == Mode.UNTIL_STARTED) {
             words.addAll(List.of("UNTIL", "STARTED"));
         }
         if (time != null) {
@@ -111,24 +132,5 @@ record NewJob(
         words.add("FIELDS");
         fields.forEach((name, value) -> words.addAll(List.of(name, value)));
         return words;
-    }
-
-    /** Decodes the reply to its command, or throws that reply's error. */
-    Receipt receipt(final Reply reply) {
-        if (reply instanceof Reply.Nothing) {
-            throw QueueSetup.missing(stream(), queue);
-        }
-        if (!isTracked()) {
-            return new Receipt(Replies.text(reply), true);
-        }
-        final List<Reply> parts = Replies.list(reply);
-        return new Receipt(Replies.text(parts.get(1)) + ":" + key, Replies.number(parts.get(0)) == 1);
-    }
-
-    JobsException explain(final JobsException error) {
-        if (!isTracked()) {
-            return error;
-        }
-        return Remedies.ifForbidden(Remedies.explain(error, queue), "a submission needs the right add=" + queue);
     }
 }

@@ -128,7 +128,7 @@ public final class Outbox {
 
     /** Cancels like {@link JobQueue#cancel}, but only once the relay gets to this row. */
     public void cancel(final String key) throws SQLException {
-        jobs.queue(queue).refusePlainId(checked(key));
+        jobs.queue(queue).tracked.refusePlainId(checked(key));
         insert(null, Time.NONE, key);
         record(key, null);
     }

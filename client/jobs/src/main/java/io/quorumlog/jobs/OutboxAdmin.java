@@ -119,7 +119,7 @@ public final class OutboxAdmin {
             final OutboxTables tables = new OutboxTables(database);
             final Optional<OutboxPosition> position = tables.findPosition();
             if (position.isPresent() && jobs.link.retry(() -> isIntact(receipts, position.get()))) {
-                throw new JobsException("nothing was changed: the receipts are intact, so relays need no help");
+                throw Errors.of("nothing was changed: the receipts are intact, so relays need no help");
             }
             if (!confirmation.getAsBoolean()) {
                 return false;

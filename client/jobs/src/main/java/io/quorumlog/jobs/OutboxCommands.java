@@ -7,13 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Chooses the commands for a batch of rows, which depend on whether their queues are tracked. */
 final class OutboxCommands {
-    private final Jobs jobs;
+    private final QueueSetup setup;
+    private final Function<String, TrackedQueue> queues;
 
-    OutboxCommands(final Jobs jobs) {
-        this.jobs = jobs;
+    OutboxCommands(final QueueSetup setup, final Function<String, TrackedQueue> queues) {
+        this.setup = setup;
+        this.queues = queues;
     }
 
     List<List<Object>> of(final Batch batch) {
@@ -38,9 +41,9 @@ final class OutboxCommands {
         if (!row.isCancellation() || key == null || !JobReference.isIssuedId(key)) {
             return false;
         }
-        final JobQueue queue = jobs.queue(row.job().queue());
+        final TrackedQueue queue = queues.apply(row.job().queue());
         final List<JobReference> job = List.of(JobReference.ofKeyOrLongId(key));
-        return jobs.setup.isTracked(queue.name())
+        return setup.isTracked(queue.name())
                 && QueueSetup.unless(JobsException.Kind.FORBIDDEN, () -> queue.find(job, false))
                         .isEmpty();
     }
@@ -51,13 +54,13 @@ final class OutboxCommands {
                 .filter(OutboxRow::isCancellation)
                 .map(row -> row.job().queue())
                 .distinct()
-                .filter(jobs.setup::isTracked)
+                .filter(setup::isTracked)
                 .collect(toSet());
     }
 
     /** Does what {@link JobQueue#cancel} does. */
     private List<List<Object>> cancelInTrackedQueue(final String queue, final String key) {
-        if (jobs.queue(queue).isOnlyAnId(key)) {
+        if (queues.apply(queue).isOnlyAnId(key)) {
             return List.of(List.of("XJOBCANCEL", queue, key));
         }
         return KeyCancellations.commandsForBoth(queue, key);

@@ -163,10 +163,9 @@ final class OutboxDatabase implements AutoCloseable {
         final String firstLine = message.lines().findFirst().orElse("");
         final String text = "the database reports: " + SECRET.matcher(firstLine).replaceFirst("***");
         if (UNDEFINED_TABLE.equals(error.getSQLState())) {
-            return new JobsException(
-                    JobsException.Kind.MISSING, text + "; create the tables with the SQL from: outbox schema");
+            return Errors.of(JobsException.Kind.MISSING, text + "; create the tables with the SQL from: outbox schema");
         }
-        return new JobsException(JobsException.Kind.UNAVAILABLE, text);
+        return Errors.of(JobsException.Kind.UNAVAILABLE, text);
     }
 
     @Override

@@ -25,7 +25,7 @@ final class OutboxJson {
     }
 
     /** Adds a submission's mode as a reserved field. Format 2 moves that to the column submit, and format 1 refuses it. */
-    static String withMode(final String json, final Submission.Mode mode) {
+    static String withMode(final String json, final NewJob.Mode mode) {
         final String member = quote(Fields.KEY) + ": {\"submit\": " + quote(mode.inOutbox) + "}";
         return json.equals("{}") ? "{" + member + "}" : "{" + member + ", " + json.substring(1);
     }

@@ -47,7 +47,8 @@ public final class OutboxRelay implements AutoCloseable {
         database = new OutboxDatabase(builder.source, builder.schema);
         tables = new OutboxTables(database);
         holds = new OutboxHolds(clockNs);
-        transfer = new OutboxTransfer(jobs, tables, holds, builder.retention);
+        final OutboxCommands commands = new OutboxCommands(jobs.setup, name -> jobs.queue(name).tracked);
+        transfer = new OutboxTransfer(jobs.link, jobs.setup, commands, tables, holds, builder.retention);
         nextMaintenanceNs = clockNs.getAsLong();
     }
 
@@ -192,7 +193,7 @@ public final class OutboxRelay implements AutoCloseable {
         final String old = problem;
         problem = current;
         if (current == null && old != null) {
-            Link.LOG.log(INFO, "the outbox relay continues");
+            Log.LOG.log(INFO, "the outbox relay continues");
         } else if (current != null && (old == null || !isSameCause(old, current))) {
             Log.warn("the outbox relay sends nothing: " + current);
         }

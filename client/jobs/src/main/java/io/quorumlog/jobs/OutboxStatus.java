@@ -78,7 +78,7 @@ public final class OutboxStatus {
             if (e.kind() != JobsException.Kind.MISSING || others.isEmpty()) {
                 throw e;
             }
-            throw new JobsException(e.kind(), e.getMessage() + "; or choose a schema that has them: " + listOf(others));
+            throw Errors.of(e.kind(), e.getMessage() + "; or choose a schema that has them: " + listOf(others));
         }
     }
 

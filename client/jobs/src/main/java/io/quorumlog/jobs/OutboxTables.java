@@ -99,7 +99,7 @@ final class OutboxTables {
     /** Throws if the tables can't be trusted. */
     static Optional<OutboxPosition> positionOf(final ResultSet state) throws SQLException {
         if (state.getBoolean("hides_rows")) {
-            throw new JobsException("row-level security can hide rows of the outbox from this database user;"
+            throw Errors.of("row-level security can hide rows of the outbox from this database user;"
                     + " disable it on both tables, or give the user BYPASSRLS");
         }
         final String stream = state.getString("receipts");
@@ -107,7 +107,7 @@ final class OutboxTables {
             return Optional.empty();
         }
         if (state.getInt("version") > FORMAT_2) {
-            throw new JobsException("the outbox's tables have format " + state.getInt("version")
+            throw Errors.of("the outbox's tables have format " + state.getInt("version")
                     + ", but this version of quorumlog supports only formats up to " + FORMAT_2 + "; upgrade it");
         }
         return Optional.of(new OutboxPosition(stream, state.getString("position"), state.getLong("total_bytes")));
@@ -121,7 +121,7 @@ final class OutboxTables {
     }
 
     OutboxPosition position() {
-        return findPosition().orElseThrow(() -> new JobsException(NO_POSITION));
+        return findPosition().orElseThrow(() -> Errors.of(NO_POSITION));
     }
 
     /**
@@ -141,7 +141,7 @@ final class OutboxTables {
 
     private static Batch batchOf(final ResultSet result) throws SQLException {
         result.next();
-        final OutboxPosition position = positionOf(result).orElseThrow(() -> new JobsException(NO_POSITION));
+        final OutboxPosition position = positionOf(result).orElseThrow(() -> Errors.of(NO_POSITION));
         final List<OutboxRow> rows = new ArrayList<>();
         for (boolean hasRow = result.getString("uid") != null; hasRow; hasRow = result.next()) {
             rows.add(rowOf(result));
@@ -152,7 +152,7 @@ final class OutboxTables {
     private static OutboxRow rowOf(final ResultSet row) throws SQLException {
         final Map<String, byte[]> fields = Fields.encode(OutboxDatabase.pairs(row, "fields"));
         final String submit = row.getString("submit");
-        final Submission.Mode mode = submit == null ? null : Submission.Mode.ofOutbox(submit);
+        final NewJob.Mode mode = submit == null ? null : NewJob.Mode.ofOutbox(submit);
         final NewJob job = new NewJob(row.getString("queue"), fields, timeOf(row), row.getString("job_key"), mode);
         return new OutboxRow(row.getLong("id"), UUID.fromString(row.getString("uid")), job, row.getBoolean("cancel"));
     }
@@ -171,7 +171,7 @@ final class OutboxTables {
         delete(uids);
         final int moved = database.update(MOVE, to.id(), to.totalBytes(), from.stream(), from.id(), array(uids));
         if (moved == 0 && position().equals(from)) {
-            throw new JobsException("the database has ignored the deletion of sent rows, or the new position;"
+            throw Errors.of("the database has ignored the deletion of sent rows, or the new position;"
                     + " remove any trigger or rule that you have added to the outbox's tables");
         }
     }

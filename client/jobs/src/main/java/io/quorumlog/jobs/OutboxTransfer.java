@@ -42,10 +42,16 @@ final class OutboxTransfer {
     private @Nullable OutboxPosition lastPosition;
     private boolean isStandby;
 
-    OutboxTransfer(final Jobs jobs, final OutboxTables tables, final OutboxHolds holds, final Retention retention) {
-        setup = jobs.setup;
-        commands = new OutboxCommands(jobs);
-        receipts = new OutboxReceipts(jobs.link);
+    OutboxTransfer(
+            final Link link,
+            final QueueSetup setup,
+            final OutboxCommands commands,
+            final OutboxTables tables,
+            final OutboxHolds holds,
+            final Retention retention) {
+        this.setup = setup;
+        this.commands = commands;
+        receipts = new OutboxReceipts(link);
         this.tables = tables;
         this.holds = holds;
         this.retention = retention;
@@ -84,7 +90,7 @@ final class OutboxTransfer {
         try {
             receipt = receipts.send(batch, commands.of(batch), retention);
         } catch (JobsException e) {
-            if (e.hasCode("CONFLICT")) {
+            if (Errors.hasCode(e, "CONFLICT")) {
                 isStandby = true;
                 catchUp();
                 return Result.CONFLICT;
@@ -157,7 +163,7 @@ final class OutboxTransfer {
             fail(row, reason);
             return;
         }
-        hold(row, String.valueOf(row.job().explain(error).getMessage()));
+        hold(row, String.valueOf(Remedies.explain(error, row.job()).getMessage()));
         if (error.kind() == JobsException.Kind.FULL && reason.contains("disk is nearly full")) {
             receipts.trim(batch.position(), new Retention(retention.age(), retention.bytes() / FULL_DISK_DIVISOR));
         }
@@ -168,7 +174,7 @@ final class OutboxTransfer {
         final boolean isRefusal = switch (error.kind()) {
             case FULL, FORBIDDEN, MISSING, OTHER -> error.getCause() == null;
             // A suspended schedule answers so for as long as the operator wishes.
-            case UNAVAILABLE -> error.hasCode("TRYAGAIN");
+            case UNAVAILABLE -> Errors.hasCode(error, "TRYAGAIN");
             case UNAUTHENTICATED, CLOSED -> false;
         };
         if (!isRefusal) {
@@ -203,7 +209,7 @@ final class OutboxTransfer {
             }
             final OutboxPosition current = tables.position();
             if (current.equals(position)) {
-                throw new JobsException("the receipts in '" + position.stream() + "' do not continue at "
+                throw Errors.of("the receipts in '" + position.stream() + "' do not continue at "
                         + position.id() + ", so it is unknown which jobs were sent. The cluster was restored or is"
                         + " another one, or receipts were deleted. Check both addresses, and then run: outbox resume");
             }

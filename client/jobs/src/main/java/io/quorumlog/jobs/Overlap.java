@@ -3,20 +3,9 @@ package io.quorumlog.jobs;
 /** What a recurring job does if its next run is due before the previous one has finished. */
 public enum Overlap {
     /** Every run is added, so runs pile up while no worker takes them. */
-    ALLOW(""),
+    ALLOW,
     /** A run is skipped while no worker has received the previous one. This is the default. */
-    SKIP_IF_WAITING(" skip-if-waiting"),
+    SKIP_IF_WAITING,
     /** A run is also skipped while the previous one runs, or waits for a retry. */
-    SKIP_IF_UNFINISHED(" skip-if-unfinished");
-
-    /** What it adds to the text of a rule. */
-    final String suffix;
-
-    Overlap(final String suffix) {
-        this.suffix = suffix;
-    }
-
-    static String withoutSuffix(final String rule) {
-        return rule.replaceFirst(" skip-if-\\w+$", "");
-    }
+    SKIP_IF_UNFINISHED
 }

@@ -1,28 +1,20 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.PolicySource.NamedQueue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** The policies of a worker's queues. One thread refreshes them, and all may read them. */
 final class Policies {
-    /** Provides the groups that a worker reads: those of its queues, or those of their dead letters. */
-    interface Source {
-        String streamOf(String queue);
-
-        /** Returns a policy for each queue. The group, if any, replaces those that the queues name. */
-        List<QueueSetup.Policy> policies(List<JobQueue> queues, @Nullable String group);
-    }
-
     private static final long RENEWAL_MS = 1000;
     private static final int RENEWALS_PER_TIMEOUT = 3;
 
-    private final Source source;
-    private final List<JobQueue> queues;
+    private final PolicySource source;
+    private final List<NamedQueue> queues;
     private final UnaryOperator<List<QueueSetup.Policy>> beforeFirstRead;
     private volatile boolean isValid;
     private volatile Map<String, QueueSetup.Policy> byQueue = Map.of();
@@ -30,8 +22,8 @@ final class Policies {
 
     /** {@code beforeFirstRead} returns the policies to start with. If it throws, the next refresh repeats it. */
     Policies(
-            final Source source,
-            final List<JobQueue> queues,
+            final PolicySource source,
+            final List<NamedQueue> queues,
             final UnaryOperator<List<QueueSetup.Policy>> beforeFirstRead) {
         this.source = source;
         this.beforeFirstRead = beforeFirstRead;
@@ -62,8 +54,7 @@ final class Policies {
         // The worker keeps its group if the stream gets another one.
         source.policies(queues, areKnown() ? group() : null).forEach(policy -> next.put(policy.queue(), policy));
         if (next.values().stream().map(QueueSetup.Policy::group).distinct().count() > 1) {
-            throw new JobsException(
-                    "the groups of " + queues() + " have different names; start a worker for each name");
+            throw Errors.of("the groups of " + queues() + " have different names; start a worker for each name");
         }
         if (!areKnown()) {
             beforeFirstRead.apply(List.copyOf(next.values())).forEach(policy -> next.put(policy.queue(), policy));

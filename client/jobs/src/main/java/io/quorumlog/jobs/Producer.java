@@ -29,9 +29,9 @@ final class Producer {
 
     private Receipt sendOne(final Send send) {
         try {
-            return link.retry(() -> send.job.receipt(shared.attempt(send)), failure -> send.isSafeToSend(link));
+            return link.retry(() -> Receipt.of(send.job, shared.attempt(send)), failure -> send.isSafeToSend(link));
         } catch (JobsException e) {
-            throw new SendException(send.job.explain(e), List.of(), send.isUncertain() ? 1 : 0);
+            throw Errors.ofSend(Remedies.explain(e, send.job), List.of(), send.isUncertain() ? 1 : 0);
         }
     }
 
@@ -42,8 +42,10 @@ final class Producer {
             try {
                 receipts.addAll(link.retry(batch::attempt, batch::mayRepeat));
             } catch (JobsException e) {
-                throw new SendException(
-                        jobs.get(0).explain(e), Receipt.ids(receipts), batch.isUncertain ? batch.commands.size() : 0);
+                throw Errors.ofSend(
+                        Remedies.explain(e, jobs.get(0)),
+                        Receipt.ids(receipts),
+                        batch.isUncertain ? batch.commands.size() : 0);
             } finally {
                 if (!batch.isUncertain) {
                     names.put(batch.name);
@@ -75,7 +77,7 @@ final class Producer {
             firstSentNs = isUncertain ? firstSentNs : link.nowNs();
             final List<Reply> replies = commands.size() == 1 ? link.pipeline(commands) : link.transaction(commands);
             return IntStream.range(0, commands.size())
-                    .mapToObj(i -> unsent.get(i).receipt(replies.get(i)))
+                    .mapToObj(i -> Receipt.of(unsent.get(i), replies.get(i)))
                     .toList();
         }
 
@@ -92,7 +94,7 @@ final class Producer {
         }
 
         boolean mayRepeat(final JobsException failure) {
-            isUncertain |= failure.isUncertain() && !commands.isEmpty();
+            isUncertain |= Errors.isUncertain(failure) && !commands.isEmpty();
             return !isUncertain || link.isRepeatSafe(firstSentNs, remembered);
         }
     }

@@ -25,7 +25,7 @@ final class ProgressReporter {
 
         /** A handler that has lost its job must not report for the next run. */
         boolean isOver() {
-            return job.hasEnded || held.ownership != HeldJob.Ownership.OWNED;
+            return RunState.of(job).hasEnded || held.ownership != HeldJob.Ownership.OWNED;
         }
     }
 
@@ -41,7 +41,7 @@ final class ProgressReporter {
 
     void watch(final HeldJob held, final Job job) {
         final Run run = new Run(held, job);
-        job.onProgress = () -> add(run);
+        RunState.of(job).onProgress = () -> add(run);
         held.finalProgress = null;
         held.awaitProgress = () -> awaitAnswer(run);
     }
@@ -128,7 +128,7 @@ final class ProgressReporter {
 
     private void onReply(final Run run, final Reply reply) {
         if (reply instanceof Reply.Failure failure) {
-            onError(run, new JobsException(failure.text()));
+            onError(run, Errors.of(failure.text()));
         } else if (Replies.number(reply) == 0) {
             // The cluster may have room later.
             add(run);
@@ -136,9 +136,9 @@ final class ProgressReporter {
     }
 
     private void onError(final Run run, final JobsException error) {
-        if (error.isRetriable()) {
+        if (Errors.isRetriable(error)) {
             add(run);
-        } else if (!hasWarned && !run.job.hasEnded) {
+        } else if (!hasWarned && !RunState.of(run.job).hasEnded) {
             hasWarned = true;
             Log.warn("the progress of " + run.job + " is not stored: " + error.getMessage());
         }

@@ -21,10 +21,10 @@ record QueueCommand(String mode, String queue, Map<String, String> options) {
         return new QueueCommand("OPEN", queue, group == null ? Map.of() : Map.of("group", group));
     }
 
-    /** Takes the values of {@link QueueOptions}. */
+    /** Takes the values of {@link Declaration}. */
     static QueueCommand declare(final String queue, final Map<String, String> values) {
         final Map<String, String> options = new TreeMap<>(values);
-        final String mode = options.remove(QueueOptions.UPDATE) == null ? "DECLARE" : "UPDATE";
+        final String mode = options.remove(Declaration.UPDATE) == null ? "DECLARE" : "UPDATE";
         return new QueueCommand(mode, queue, options).with("scheduled", 1);
     }
 
@@ -55,7 +55,7 @@ record QueueCommand(String mode, String queue, Map<String, String> options) {
     /** Logs a reply's differences, and returns its parts. It throws for an error. */
     Map<String, Reply> report(final Reply reply) {
         if (reply instanceof Reply.Failure failure) {
-            throw explain(new JobsException(failure.text()));
+            throw explain(Errors.of(failure.text()));
         }
         final Map<String, Reply> parts = Replies.map(reply);
         if (parts.get("differences") instanceof Reply.Array rows) {
@@ -72,8 +72,8 @@ record QueueCommand(String mode, String queue, Map<String, String> options) {
         if (verdict.equals("kept")) {
             Log.warn("the queue '" + queue + "' keeps " + option + "=" + stored + ", although it is declared with "
                     + declared + "; change it with queue create"
-                    + (QueueOptions.UPDATABLE.contains(option) ? ", or with the option update" : ""));
-        } else if (option.equals(QueueOptions.TRACKED)) {
+                    + (Declaration.UPDATABLE.contains(option) ? ", or with the option update" : ""));
+        } else if (option.equals(Declaration.TRACKED)) {
             Log.info("the queue '" + queue + "' now tracks jobs");
         } else {
             Log.info("the queue '" + queue + "' now has " + LABELS.getOrDefault(option, option) + "="
@@ -87,13 +87,13 @@ record QueueCommand(String mode, String queue, Map<String, String> options) {
     }
 
     private JobsException explain(final JobsException error) {
-        if (error.text().equals("ERR no such key")) {
+        if (Errors.text(error).equals("ERR no such key")) {
             return QueueSetup.missing(queue, queue);
         }
-        if (error.text().startsWith("ERR unknown command")) {
-            return new JobsException("queues need feature level 13, but the leader runs a version before 0.11;"
+        if (Errors.text(error).startsWith("ERR unknown command")) {
+            return Errors.of("queues need feature level 13, but the leader runs a version before 0.11;"
                     + " upgrade all members, and then run: level 13");
         }
-        return error.hasAborted() ? new JobsException(error.text()) : error;
+        return Errors.hasAborted(error) ? Errors.of(Errors.text(error)) : error;
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Declares and opens queues, and checks their settings. Each method makes one attempt. Thread-safe. */
-final class QueueSetup implements Policies.Source {
+final class QueueSetup implements PolicySource {
     static final Duration REFRESH = Duration.ofMinutes(1);
 
     private static final String TRACKED_GROUP = "jobs-group";
@@ -68,7 +68,7 @@ final class QueueSetup implements Policies.Source {
     }
 
     static JobsException missing(final String stream, final String queue) {
-        return new JobsException(
+        return Errors.of(
                 JobsException.Kind.MISSING,
                 "the stream '" + stream + "' does not exist; declare the queue, or run: queue create " + queue
                         + " --scheduled");
@@ -142,7 +142,7 @@ final class QueueSetup implements Policies.Source {
                 .map(name -> Replies.text(config.get(name)))
                 .toList();
         if (!found.equals(List.of(Fields.TIME, queue, Fields.KEY)) && !found.equals(List.of("", "", Fields.KEY))) {
-            throw new JobsException("the stream '" + NewJob.scheduledStream(queue)
+            throw Errors.of("the stream '" + NewJob.scheduledStream(queue)
                     + "' serves another purpose; delete it, or give the queue another name");
         }
     }
@@ -175,10 +175,10 @@ final class QueueSetup implements Policies.Source {
     }
 
     @Override
-    public List<Policy> policies(final List<JobQueue> queues, final @Nullable String group) {
-        declareAllIfLazy(queues.stream().map(JobQueue::name).toList());
+    public List<Policy> policies(final List<NamedQueue> queues, final @Nullable String group) {
+        declareAllIfLazy(queues.stream().map(NamedQueue::name).toList());
         final List<QueueCommand> commands = queues.stream()
-                .map(queue -> QueueCommand.open(queue.name(), group == null ? queue.group : group))
+                .map(queue -> QueueCommand.open(queue.name(), group == null ? queue.group() : group))
                 .toList();
         final Iterator<Map<String, Reply>> replies = open(commands).iterator();
         return queues.stream()
@@ -199,7 +199,7 @@ final class QueueSetup implements Policies.Source {
         final String group = Replies.text(reply.get("group"));
         final Map<String, Reply> policy = Replies.map(Objects.requireNonNull(reply.get("policy")));
         if (Replies.number(policy.get("redeliver")) == 0 || Replies.number(policy.get("maxdeliver")) == 0) {
-            throw new JobsException("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
+            throw Errors.of("a worker needs a group with REDELIVER and DEADLETTER; run: queue create " + queue
                     + " --group " + group + " --timeout 30s --attempts 5");
         }
         return new Policy(
@@ -218,7 +218,7 @@ final class QueueSetup implements Policies.Source {
 
     /** A repeated update moves to the end, because the latest one must run last. */
     void declareLater(final String queue, final Map<String, String> options) {
-        final boolean updates = options.containsKey(QueueOptions.UPDATE);
+        final boolean updates = options.containsKey(Declaration.UPDATE);
         undeclared.merge(queue, List.of(options), (pending, added) -> {
             final Stream<Map<String, String>> earlier =
                     pending.stream().filter(each -> !(updates && each.equals(options)));

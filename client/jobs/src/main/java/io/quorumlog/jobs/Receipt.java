@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.codec.resp.Reply;
 import java.util.List;
 
 /**
@@ -8,6 +9,18 @@ import java.util.List;
  * @param isAdded false if a submission was a duplicate or a replacement
  */
 record Receipt(String id, boolean isAdded) {
+    /** Decodes the reply to a job's command, or throws that reply's error. */
+    static Receipt of(final NewJob job, final Reply reply) {
+        if (reply instanceof Reply.Nothing) {
+            throw QueueSetup.missing(job.stream(), job.queue());
+        }
+        if (!job.isTracked()) {
+            return new Receipt(Replies.text(reply), true);
+        }
+        final List<Reply> parts = Replies.list(reply);
+        return new Receipt(Replies.text(parts.get(1)) + ":" + job.key(), Replies.number(parts.get(0)) == 1);
+    }
+
     static List<String> ids(final List<Receipt> receipts) {
         return receipts.stream().map(Receipt::id).toList();
     }

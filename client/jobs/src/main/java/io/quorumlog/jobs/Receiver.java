@@ -78,7 +78,7 @@ final class Receiver {
                 if (isClosed && isOver.getAsBoolean()) {
                     return;
                 }
-                if (e instanceof JobsException refusal && refusal.isRetriable()) {
+                if (e instanceof JobsException refusal && Errors.isRetriable(refusal)) {
                     answersAtFailure = link.answers();
                     // The first repeat usually finds the new leader, and logging would delay it.
                     if (failures > 0) {

@@ -21,15 +21,15 @@ final class RecordedStates {
 
     private static final int MAX_KEPT_FIELD_BYTES = 64 * 1024;
 
-    final Map<RecordedJob, Job> running = new HashMap<>();
-    final Map<RecordedJob, Retry> retrying = new HashMap<>();
+    final Map<Entry, Job> running = new HashMap<>();
+    final Map<Entry, Retry> retrying = new HashMap<>();
 
     /** The running jobs that a replacement has passed over. */
-    final Set<RecordedJob> superseded = new HashSet<>();
+    final Set<Entry> superseded = new HashSet<>();
 
-    private final Map<RecordedJob, JobRecord> ended = new LinkedHashMap<>();
+    private final Map<Entry, JobRecord> ended = new LinkedHashMap<>();
     private final Map<String, JobRecord> trimmedById = new HashMap<>();
-    private final Map<String, RecordedJob> byId = new HashMap<>();
+    private final Map<String, Entry> byId = new HashMap<>();
     private final Map<String, String> latestIdByKey = new HashMap<>();
     private final RecordedQueue waiting;
 
@@ -38,7 +38,7 @@ final class RecordedStates {
     }
 
     /** Adds a waiting job. A tracked one becomes its key's latest. */
-    void add(final RecordedJob job) {
+    void add(final Entry job) {
         waiting.add(job);
         if (job.isTracked()) {
             byId.put(job.id(), job);
@@ -46,7 +46,7 @@ final class RecordedStates {
         }
     }
 
-    void remove(final RecordedJob job) {
+    void remove(final Entry job) {
         waiting.remove(job);
         running.remove(job);
         retrying.remove(job);
@@ -57,12 +57,12 @@ final class RecordedStates {
 
     /** Adds, replaces or cancels a tracked job. Returns an action that undoes that, unless the job has changed again by then. */
     Runnable undoable(final JobReference reference, final Runnable change) {
-        final Optional<RecordedJob> before = find(reference);
-        final Optional<RecordedJob> wasWaiting =
+        final Optional<Entry> before = find(reference);
+        final Optional<Entry> wasWaiting =
                 before.filter(job -> waiting.jobs.contains(job) || retrying.containsKey(job));
-        final Set<RecordedJob> wereSuperseded = Set.copyOf(superseded);
+        final Set<Entry> wereSuperseded = Set.copyOf(superseded);
         change.run();
-        final Optional<RecordedJob> after = find(reference);
+        final Optional<Entry> after = find(reference);
         return () -> {
             if (!after.equals(before) && find(reference).equals(after)) {
                 after.ifPresent(this::remove);
@@ -75,8 +75,8 @@ final class RecordedStates {
     }
 
     /** Replaces a job with its outcome or dead letter under a new number, and returns the record for the caller to complete. */
-    JobRecord end(final RecordedJob job, final JobState state, final long number, final Instant now) {
-        final RecordedJob moved = job.moved(number, now);
+    JobRecord end(final Entry job, final JobState state, final long number, final Instant now) {
+        final Entry moved = job.moved(number, now);
         final JobRecord outcome = newRecord(moved, state);
         outcome.attempts = describeUnfinished(job, now).attempts;
         outcome.endedAt = now;
@@ -93,7 +93,7 @@ final class RecordedStates {
         return outcome;
     }
 
-    private static long keptBytes(final RecordedJob job) {
+    private static long keptBytes(final Entry job) {
         final List<Object> words = new ArrayList<>();
         job.job().fields().forEach((name, value) -> words.addAll(List.of(JobRecords.FIELD_PREFIX + name, value)));
         return FollowUps.encodedSize(words);
@@ -105,7 +105,7 @@ final class RecordedStates {
 
     /** Deletes the dead jobs beyond this number, oldest first. */
     void trimDead(final long kept) {
-        final List<RecordedJob> oldest = ended.entrySet().stream()
+        final List<Entry> oldest = ended.entrySet().stream()
                 .filter(job -> job.getValue().state == JobState.DEAD)
                 .limit(Math.max(0, deadCount() - kept))
                 .map(Map.Entry::getKey)
@@ -121,17 +121,17 @@ final class RecordedStates {
         return Optional.ofNullable(trimmedById.get(id));
     }
 
-    Stream<RecordedJob> all() {
+    Stream<Entry> all() {
         return Stream.of(waiting.jobs, running.keySet(), retrying.keySet(), ended.keySet())
                 .flatMap(Set::stream);
     }
 
     /** Returns whether the job is running or retrying. */
-    boolean hasStarted(final RecordedJob job) {
+    boolean hasStarted(final Entry job) {
         return running.containsKey(job) || retrying.containsKey(job);
     }
 
-    Optional<RecordedJob> find(final JobReference reference) {
+    Optional<Entry> find(final JobReference reference) {
         if (reference.isPlain()) {
             return all().filter(job -> job.id().equals(reference.id())).findFirst();
         }
@@ -141,7 +141,7 @@ final class RecordedStates {
                 .filter(job -> waiting.jobs.contains(job) || hasStarted(job) || ended.containsKey(job));
     }
 
-    JobRecord describe(final RecordedJob job, final Instant now, final int queueAttempts) {
+    JobRecord describe(final Entry job, final Instant now, final int queueAttempts) {
         final JobRecord outcome = ended.get(job);
         if (outcome != null) {
             return outcome;
@@ -151,7 +151,7 @@ final class RecordedStates {
         return found;
     }
 
-    private JobRecord describeUnfinished(final RecordedJob job, final Instant now) {
+    private JobRecord describeUnfinished(final Entry job, final Instant now) {
         final Retry retry = retrying.get(job);
         if (retry != null) {
             final JobRecord found = newRecord(job, JobState.RETRYING);
@@ -170,7 +170,7 @@ final class RecordedStates {
         return found;
     }
 
-    private static JobRecord newRecord(final RecordedJob job, final JobState state) {
+    private static JobRecord newRecord(final Entry job, final JobState state) {
         final String position = "queue:0-" + job.number;
         final JobReference reference = job.isTracked()
                 ? JobReference.ofId(job.id())

@@ -23,7 +23,7 @@ final class RecordedStore implements JobStore {
         return recorder.contents(queue).states;
     }
 
-    private JobRecord describe(final RecordedJob job) {
+    private JobRecord describe(final Entry job) {
         return jobs().describe(job, recorder.now(), recorder.policy(queue).attempts());
     }
 
@@ -40,7 +40,7 @@ final class RecordedStore implements JobStore {
             requireTracked();
             all.forEach(this::checkKey);
         } catch (JobsException e) {
-            throw new SendException(e, List.of(), 0);
+            throw Errors.ofSend(e, List.of(), 0);
         }
         return all.stream().map(this::submitOne).toList();
     }
@@ -67,57 +67,57 @@ final class RecordedStore implements JobStore {
 
     private void checkKey(final NewJob job) {
         final boolean isDuplicate =
-                job.mode() != Submission.Mode.REPLACE && holder(job).isPresent();
+                job.mode() != NewJob.Mode.REPLACE && holder(job).isPresent();
         if (!isDuplicate && isPlainKey(Objects.requireNonNull(job.key()))) {
-            throw new JobsException("this key belongs to schedule or repeat; use another key, or cancel it first");
+            throw Errors.of("this key belongs to schedule or repeat; use another key, or cancel it first");
         }
     }
 
     private boolean isPlainKey(final String key) {
-        final RecordedJob scheduled = recorder.contents(queue).scheduled(key, recorder.now());
+        final Entry scheduled = recorder.contents(queue).scheduled(key, recorder.now());
         return scheduled != null && !scheduled.isTracked();
     }
 
-    private Optional<RecordedJob> holder(final NewJob job) {
+    private Optional<Entry> holder(final NewJob job) {
         return Optional.ofNullable(job.predecessor())
                 .flatMap(serial -> jobs().find(JobReference.ofId(serial + ":" + job.key())))
                 .filter(own -> describe(own).state == JobState.CANCELED)
                 .or(() -> latestHolder(job));
     }
 
-    private Optional<RecordedJob> latestHolder(final NewJob job) {
+    private Optional<Entry> latestHolder(final NewJob job) {
         return unfinished(Objects.requireNonNull(job.key())).filter(old -> switch (describe(old).state) {
-            case RUNNING -> modeAgainst(old, job) == Submission.Mode.UNTIL_ENDED;
-            case RETRYING -> modeAgainst(old, job) != Submission.Mode.UNTIL_STARTED;
+            case RUNNING -> modeAgainst(old, job) == NewJob.Mode.UNTIL_ENDED;
+            case RETRYING -> modeAgainst(old, job) != NewJob.Mode.UNTIL_STARTED;
             default -> true;
         });
     }
 
-    private static Submission.@Nullable Mode modeAgainst(final RecordedJob old, final NewJob job) {
+    private static NewJob.@Nullable Mode modeAgainst(final Entry old, final NewJob job) {
         final boolean followsAnother =
                 job.predecessor() != null && !job.predecessor().equals(Long.toString(old.serial));
-        return followsAnother ? Submission.Mode.UNTIL_ENDED : job.mode();
+        return followsAnother ? NewJob.Mode.UNTIL_ENDED : job.mode();
     }
 
     private Receipt submitOne(final NewJob job) {
-        final Optional<RecordedJob> holder = holder(job);
-        if (holder.isPresent() && job.mode() != Submission.Mode.REPLACE) {
+        final Optional<Entry> holder = holder(job);
+        if (holder.isPresent() && job.mode() != NewJob.Mode.REPLACE) {
             return new Receipt(holder.get().id(), false);
         }
         holder.ifPresent(jobs()::remove);
-        if (job.mode() == Submission.Mode.REPLACE) {
+        if (job.mode() == NewJob.Mode.REPLACE) {
             jobs().running.keySet().stream()
                     .filter(old -> old.isTracked() && old.key().equals(Optional.ofNullable(job.key())))
                     .forEach(jobs().superseded::add);
         }
         final long serial = holder.map(old -> old.serial).orElseGet(recorder::nextSerial);
-        final RecordedJob added = new RecordedJob(job, recorder.nextNumber(), serial, recorder.now());
+        final Entry added = new Entry(job, recorder.nextNumber(), serial, recorder.now());
         jobs().add(added);
         return new Receipt(added.id(), holder.isEmpty());
     }
 
     /** Returns the key's latest job if that is unfinished. */
-    private Optional<RecordedJob> unfinished(final String key) {
+    private Optional<Entry> unfinished(final String key) {
         return jobs().find(JobReference.ofKey(key))
                 .filter(job -> describe(job).state.isUnfinished());
     }
@@ -208,11 +208,11 @@ final class RecordedStore implements JobStore {
     private Answer cancelAllOfKey(final JobReference latest, final List<JobState> states) {
         Answer answer = changeOne(Action.CANCEL, latest, states);
         // An earlier job that is unfinished has started, because it would otherwise still hold its key.
-        final List<RecordedJob> earlier = jobs().all()
+        final List<Entry> earlier = jobs().all()
                 .filter(jobs()::hasStarted)
                 .filter(job -> job.isTracked() && job.key().equals(Optional.ofNullable(latest.key())))
                 .toList();
-        for (final RecordedJob job : earlier) {
+        for (final Entry job : earlier) {
             if (changeOne(Action.CANCEL, JobReference.ofId(job.id()), states).equals(Answer.CHANGED)) {
                 answer = Answer.CHANGED;
             }
@@ -231,19 +231,19 @@ final class RecordedStore implements JobStore {
     @Override
     public Answer runNow(final JobReference position) {
         synchronized (recorder) {
-            final RecordedJob rule = jobs().find(position).orElse(null);
+            final Entry rule = jobs().find(position).orElse(null);
             if (rule == null) {
-                return Answer.declined(JobState.UNKNOWN.word());
+                return Answer.declined(States.word(JobState.UNKNOWN));
             }
             final RecordedQueue contents = recorder.contents(queue);
             final String key = rule.key().orElseThrow();
-            final RecordedJob previous = contents.lastRuns.get(key);
+            final Entry previous = contents.lastRuns.get(key);
             final boolean waits = previous != null && contents.jobs.contains(previous);
             final boolean runs = previous != null && jobs().hasStarted(previous);
             if ((waits && !rule.hasOverlap(Overlap.ALLOW)) || (runs && rule.hasOverlap(Overlap.SKIP_IF_UNFINISHED))) {
                 return Answer.declined("overlap");
             }
-            final RecordedJob run = rule.moved(recorder.nextNumber(), recorder.now());
+            final Entry run = rule.moved(recorder.nextNumber(), recorder.now());
             jobs().add(run);
             contents.lastRuns.put(key, run);
             return Answer.CHANGED;
@@ -264,27 +264,27 @@ final class RecordedStore implements JobStore {
     }
 
     private Answer changeOne(final Action action, final JobReference reference, final List<JobState> states) {
-        final RecordedJob job = jobs().find(reference).orElse(null);
+        final Entry job = jobs().find(reference).orElse(null);
         if (job == null) {
-            return Answer.declined(JobState.UNKNOWN.word());
+            return Answer.declined(States.word(JobState.UNKNOWN));
         }
         if (job.rule().isPresent()) {
             return Answer.RECURRING;
         }
         final JobState state = describe(job).state;
         if (!states.contains(state)) {
-            return Answer.declined(state.word());
+            return Answer.declined(States.word(state));
         }
         return action == Action.CANCEL ? cancel(job, state) : retry(job, state);
     }
 
-    private Answer cancel(final RecordedJob job, final JobState state) {
+    private Answer cancel(final Entry job, final JobState state) {
         final Job run = jobs().running.get(job);
         if (run != null) {
             if (recorder.isOrdered(queue)) {
                 return Answer.declined("ordered");
             }
-            run.stopRequest.make(CancelReason.LOST, /* thread= */ null);
+            RunState.of(run).stopRequest.make(CancelReason.LOST, /* thread= */ null);
         }
         if (state.isUnfinished()) {
             end(job, JobState.CANCELED);
@@ -294,7 +294,7 @@ final class RecordedStore implements JobStore {
         return Answer.CHANGED;
     }
 
-    private Answer retry(final RecordedJob job, final JobState state) {
+    private Answer retry(final Entry job, final JobState state) {
         if (state == JobState.RETRYING) {
             return Answer.CHANGED; // Its worker retries it at once in any case.
         }
@@ -304,7 +304,7 @@ final class RecordedStore implements JobStore {
             return Answer.declined("taken");
         }
         jobs().remove(job);
-        final RecordedJob moved = job.moved(recorder.nextNumber(), recorder.now());
+        final Entry moved = job.moved(recorder.nextNumber(), recorder.now());
         jobs().add(moved);
         final Map<String, RecordedHistory> histories = recorder.contents(queue).plainHistories;
         if (histories.values().remove(job.history)) {
@@ -314,7 +314,7 @@ final class RecordedStore implements JobStore {
     }
 
     /** Does nothing if the queue does not track jobs, or the job was canceled during its run. */
-    void endRun(final RecordedJob job, final @Nullable String error) {
+    void endRun(final Entry job, final @Nullable String error) {
         final Job run = jobs().running.get(job);
         if (run == null) {
             return;
@@ -328,7 +328,7 @@ final class RecordedStore implements JobStore {
         }
     }
 
-    boolean cancelIfSuperseded(final RecordedJob job) {
+    boolean cancelIfSuperseded(final Entry job) {
         final boolean isSuperseded = jobs().superseded.contains(job);
         if (isSuperseded) {
             end(job, JobState.CANCELED);
@@ -336,7 +336,7 @@ final class RecordedStore implements JobStore {
         return isSuperseded;
     }
 
-    private JobRecord end(final RecordedJob job, final JobState state) {
+    private JobRecord end(final Entry job, final JobState state) {
         return jobs().end(job, state, recorder.nextNumber(), recorder.now());
     }
 }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the jobs of {@link TestJobs} in memory. */
 final class Recorder implements Backend {
-    record Run(RecordedJob recorded, Job job) {}
+    record Run(Entry recorded, Job job) {}
 
     final RecordedWorkers workers = new RecordedWorkers();
 
-    private final Map<String, QueueOptions> declared = new HashMap<>();
+    private final Map<String, Declaration> declared = new HashMap<>();
     private final Map<String, Integer> defaultAttempts = new HashMap<>();
     private final Set<String> withDeclaredAttempts = new HashSet<>();
     private final Set<String> trackedQueues = new HashSet<>();
@@ -44,10 +44,10 @@ final class Recorder implements Backend {
     }
 
     @Override
-    public synchronized void declare(final String queue, final QueueOptions options) {
+    public synchronized void declare(final String queue, final Declaration options) {
         ping();
         declared.merge(queue, options, (existing, later) -> existing.updatedBy(later, queue));
-        if (options.values.containsKey("maxdeliver")) {
+        if (options.values().containsKey("maxdeliver")) {
             withDeclaredAttempts.add(queue);
         }
         if (options.isTracked()) {
@@ -72,12 +72,12 @@ final class Recorder implements Backend {
 
     /** Applies keepDead. Call it only while onDead has no job left to finish. */
     synchronized void trimDead(final String queue) {
-        Optional.ofNullable(optionsOf(queue).values.get(QueueOptions.KEEP_DEAD))
+        Optional.ofNullable(optionsOf(queue).values().get(Declaration.KEEP_DEAD))
                 .ifPresent(kept -> contents(queue).states.trimDead(Long.parseLong(kept)));
     }
 
-    private QueueOptions optionsOf(final String queue) {
-        return declared.getOrDefault(queue, QueueOptions.defaults());
+    private Declaration optionsOf(final String queue) {
+        return declared.getOrDefault(queue, Declaration.DEFAULTS);
     }
 
     boolean isOrdered(final String queue) {
@@ -85,7 +85,7 @@ final class Recorder implements Backend {
     }
 
     synchronized QueueSetup.Policy policy(final String queue) {
-        return QueueOptions.policy(queue, optionsOf(queue).values, defaultAttempts.getOrDefault(queue, 0));
+        return Declaration.policy(queue, optionsOf(queue).values(), defaultAttempts.getOrDefault(queue, 0));
     }
 
     boolean isTracked(final String queue) {
@@ -103,11 +103,10 @@ final class Recorder implements Backend {
             return List.of();
         }
         if (isClosed) {
-            throw new SendException(JobsException.closed(), List.of(), 0);
+            throw Errors.ofSend(Errors.closed(), List.of(), 0);
         }
         if (!failures.isEmpty()) {
-            throw new SendException(
-                    new JobsException(failures.remove(), "the test has called failNextSend"), List.of(), 0);
+            throw Errors.ofSend(Errors.of(failures.remove(), "the test has called failNextSend"), List.of(), 0);
         }
         final NewJob first = jobs.get(0);
         if (first.isTracked()) {
@@ -121,13 +120,13 @@ final class Recorder implements Backend {
     }
 
     private String record(final NewJob job) {
-        final RecordedJob recorded = numbered(job);
+        final Entry recorded = numbered(job);
         final RecordedQueue contents = contents(job.queue());
         if (contents.refuses(recorded, now())) {
             final JobsException refusal =
-                    new JobsException("a recurring and a one-time job can't replace each other, nor a tracked job;"
+                    Errors.of("a recurring and a one-time job can't replace each other, nor a tracked job;"
                             + " use another key, or cancel it first");
-            throw new SendException(refusal, List.of(), 0);
+            throw Errors.ofSend(refusal, List.of(), 0);
         }
         contents.replace(job.key(), recorded, now());
         return recorded.id();
@@ -164,8 +163,7 @@ final class Recorder implements Backend {
         };
     }
 
-    private Runnable recordPlainRow(
-            final String queue, final @Nullable String key, final @Nullable RecordedJob recorded) {
+    private Runnable recordPlainRow(final String queue, final @Nullable String key, final @Nullable Entry recorded) {
         final RecordedQueue contents = contents(queue);
         if (recorded != null && contents.refuses(recorded, now())) {
             return () -> {};
@@ -174,8 +172,8 @@ final class Recorder implements Backend {
         return () -> contents.undo(change);
     }
 
-    private RecordedJob numbered(final NewJob job) {
-        return new RecordedJob(job, nextNumber(), 0, now());
+    private Entry numbered(final NewJob job) {
+        return new Entry(job, nextNumber(), 0, now());
     }
 
     long nextNumber() {
@@ -228,7 +226,7 @@ final class Recorder implements Backend {
     @Override
     public synchronized List<WorkerInfo> workers(final String queue, final @Nullable String group) {
         ping();
-        final Set<RecordedJob> running = contents(queue).states.running.keySet();
+        final Set<Entry> running = contents(queue).states.running.keySet();
         return workers.of(queue).stream()
                 .map(RecordedWorkers.Started::name)
                 .sorted()
@@ -257,20 +255,20 @@ final class Recorder implements Backend {
         return contents(queue).isPaused;
     }
 
-    synchronized List<RecordedJob> recorded(final String queue) {
+    synchronized List<Entry> recorded(final String queue) {
         return contents(queue).jobs.stream().sorted(RecordedQueue.BY_NUMBER).toList();
     }
 
     /** Removes the first job that is due now or by the given time. The clock shows its time until {@link #resetClock}. */
     synchronized Optional<Run> beginRun(final String queue, final Instant until, final MiddlewareChain middleware) {
         final Instant now = now();
-        final Optional<RecordedJob> first = contents(queue).jobs.stream()
+        final Optional<Entry> first = contents(queue).jobs.stream()
                 .filter(job -> !job.isScheduledAfter(now) || !job.isScheduledAfter(until))
                 .findFirst();
         if (first.isEmpty() || contents(queue).isPaused) {
             return Optional.empty();
         }
-        final RecordedJob recorded = first.get();
+        final Entry recorded = first.get();
         runningAt = recorded.readyAt;
         final Job job = start(recorded, 1, RecordedWorkers.DRAIN, middleware);
         contents(queue).remove(recorded);
@@ -280,12 +278,11 @@ final class Recorder implements Backend {
         return Optional.of(new Run(recorded, job));
     }
 
-    private Job start(
-            final RecordedJob recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
+    private Job start(final Entry recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
         final Job job = recorded.job(attempt, middleware);
         recorded.history.onStart(worker, now());
-        job.onProgress = () -> {
-            if (job.isTracked() && !job.hasEnded) {
+        RunState.of(job).onProgress = () -> {
+            if (RunState.of(job).isTracked() && !RunState.of(job).hasEnded) {
                 job.progress().ifPresent(recorded.history::onProgress);
             }
         };
@@ -294,7 +291,7 @@ final class Recorder implements Backend {
 
     /** A job that was canceled during its run gets no record. */
     synchronized void onFailure(final Run run, final String reason, final Report.Details details) {
-        final RecordedJob recorded = run.recorded();
+        final Entry recorded = run.recorded();
         if (isTracked(recorded.queue()) && !isRunning(recorded)) {
             return;
         }
@@ -306,7 +303,7 @@ final class Recorder implements Backend {
 
     /** Starts an attempt of a job from {@link #beginRun}. It then counts as running, and perhaps as dead, even in a plain queue. */
     synchronized Run beginAttempt(
-            final RecordedJob recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
+            final Entry recorded, final int attempt, final String worker, final MiddlewareChain middleware) {
         final Job job = start(recorded, attempt, worker, middleware);
         final RecordedStates states = contents(recorded.queue()).states;
         states.retrying.remove(recorded);
@@ -314,7 +311,7 @@ final class Recorder implements Backend {
         return new Run(recorded, job);
     }
 
-    synchronized boolean isRunning(final RecordedJob recorded) {
+    synchronized boolean isRunning(final Entry recorded) {
         return contents(recorded.queue()).states.running.containsKey(recorded);
     }
 
@@ -327,7 +324,7 @@ final class Recorder implements Backend {
         }
     }
 
-    synchronized boolean isRetrying(final RecordedJob recorded) {
+    synchronized boolean isRetrying(final Entry recorded) {
         return contents(recorded.queue()).states.retrying.containsKey(recorded);
     }
 
@@ -339,9 +336,9 @@ final class Recorder implements Backend {
     /** With an error, the job dies. */
     synchronized void endRun(final Run run, final @Nullable String error) {
         final Job job = run.job();
-        job.hasEnded = true;
-        if (error == null && (job.stopRequest.reason() == null || isRunning(run.recorded()))) {
-            job.followUps.jobs().forEach(this::record);
+        RunState.of(job).hasEnded = true;
+        if (error == null && (RunState.of(job).stopRequest.reason() == null || isRunning(run.recorded()))) {
+            RunState.of(job).followUps.jobs().forEach(this::record);
         }
         store(job.queue()).endRun(run.recorded(), error);
     }
@@ -373,7 +370,7 @@ final class Recorder implements Backend {
     @Override
     public synchronized void ping() {
         if (isClosed) {
-            throw JobsException.closed();
+            throw Errors.closed();
         }
     }
 

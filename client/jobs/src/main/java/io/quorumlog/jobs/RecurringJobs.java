@@ -9,12 +9,12 @@ final class RecurringJobs {
     /** Each call of repeat gives the rule a new position, also between two requests of a lookup. */
     private static final int MAX_LOOKUPS = 3;
 
-    private final JobQueue queue;
+    private final TrackedQueue queue;
     private final JobStore store;
 
-    RecurringJobs(final JobQueue queue) {
+    RecurringJobs(final TrackedQueue queue) {
         this.queue = queue;
-        store = queue.jobStore();
+        store = queue.store();
     }
 
     /** Returns the full record of the rule that has the key of this untracked job, or else that job. */
@@ -23,7 +23,7 @@ final class RecurringJobs {
             return find(untracked.reference).orElse(untracked);
         } catch (JobsException e) {
             throw e.kind() == JobsException.Kind.FORBIDDEN
-                    ? Remedies.hiddenSchedule(queue.name(), untracked).causedBy(e)
+                    ? Errors.causedBy(Remedies.hiddenSchedule(queue.name(), untracked.reference), e)
                     : e;
         }
     }
@@ -37,10 +37,10 @@ final class RecurringJobs {
                 return answer;
             }
             if (!states.isEmpty() && !states.contains(JobState.SCHEDULED)) {
-                return JobStore.Answer.declined(JobState.SCHEDULED.word());
+                return JobStore.Answer.declined(States.word(JobState.SCHEDULED));
             }
             answer = store.runNow(rule.get());
-            if (reference.isPlain() || !answer.reason().equals(JobState.UNKNOWN.word())) {
+            if (reference.isPlain() || !answer.reason().equals(States.word(JobState.UNKNOWN))) {
                 break;
             }
         }
@@ -56,8 +56,8 @@ final class RecurringJobs {
 
     private Optional<JobRecord> find(final JobReference key) {
         for (int lookups = 0; lookups < MAX_LOOKUPS; lookups++) {
-            final Optional<JobRecord> job =
-                    queue.jobs.link.retry(() -> store.scheduledPosition(Objects.requireNonNull(key.key()))
+            final Optional<JobRecord> job = queue.link()
+                    .retry(() -> store.scheduledPosition(Objects.requireNonNull(key.key()))
                             .map(position -> store.get(List.of(position), true).get(0)));
             if (job.isEmpty() || job.get().state != JobState.UNKNOWN) {
                 return job.filter(found -> found.isRule);

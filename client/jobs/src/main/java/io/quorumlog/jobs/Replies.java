@@ -12,7 +12,7 @@ final class Replies {
 
     static Reply checked(final Reply reply) {
         if (reply instanceof Reply.Failure failure) {
-            throw new JobsException(failure.text());
+            throw Errors.of(failure.text());
         }
         return reply;
     }

@@ -1,6 +1,5 @@
 package io.quorumlog.jobs;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +46,6 @@ record Report(
     static final Report FAIL = new Report(Kind.FAIL, null, null);
     static final Report RELEASE = new Report(Kind.RELEASE, null, null);
 
-    private static final Duration LONGEST_DELAY = Duration.ofDays(366);
-
     Report(final Kind kind, final @Nullable Long delayMs, final @Nullable String reason) {
         this(kind, delayMs, reason, null, null, null);
     }
@@ -59,11 +56,6 @@ record Report(
 
     static Report rejection(final @Nullable String reason) {
         return new Report(Kind.REJECT, null, reason);
-    }
-
-    /** Converts a delay to one that the cluster accepts. */
-    static long delayMs(final Duration delay) {
-        return Fields.millis(delay.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : delay);
     }
 
     Report with(final @Nullable ForAttempt policy) {
@@ -92,8 +84,8 @@ record Report(
         if (completion != null) {
             return completion.resultBytes();
         }
-        final int stackBytes = details == null ? 0 : Link.bytesOf(details.stack()).length;
-        return reason == null ? 0 : Link.bytesOf(reason).length + stackBytes;
+        final int stackBytes = details == null ? 0 : Fields.bytesOf(details.stack()).length;
+        return reason == null ? 0 : Fields.bytesOf(reason).length + stackBytes;
     }
 
     List<Object> command(final QueueSetup.Policy policy, final String consumer, final List<String> ids) {

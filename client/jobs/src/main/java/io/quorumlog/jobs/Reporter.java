@@ -124,7 +124,7 @@ final class Reporter {
         batches.forEach((batch, reports) -> {
             final Reply reply = replies.next();
             if (reply instanceof Reply.Failure failure) {
-                onError(batch, reports, new JobsException(failure.text())).ifPresent(errors::add);
+                onError(batch, reports, Errors.of(failure.text())).ifPresent(errors::add);
             } else {
                 confirm(reports, Replies.number(reply) > 0);
             }
@@ -193,9 +193,9 @@ final class Reporter {
         if (completion != null && completion.adaptTo(error)) {
             return Optional.empty();
         }
-        if (!error.isRetriable()) {
+        if (!Errors.isRetriable(error)) {
             confirm(reports, /* hasEffect= */ false);
-        } else if (error.isUncertain()) {
+        } else if (Errors.isUncertain(error)) {
             reports.forEach(ledger::onUncertain);
         }
         return Optional.of(error);

@@ -20,11 +20,12 @@ record RetryRules(
         List<Class<? extends Throwable>> rejected)
         implements RetryPolicy {
     private static final double DEFAULT_JITTER = 0.25;
+    private static final Duration LONGEST_DELAY = Duration.ofDays(366);
 
     private record Doubling(Duration first) implements Delay {
         @Override
         public Duration after(final int attempt, final Throwable error) {
-            return Duration.ofMillis((long) Math.scalb((double) Report.delayMs(first), attempt - 1));
+            return Duration.ofMillis((long) Math.scalb((double) delayMs(first), attempt - 1));
         }
     }
 
@@ -92,7 +93,12 @@ record RetryRules(
     long delayMsAfter(final int attempt, final Throwable error, final double random) {
         final Duration grown = Objects.requireNonNull(delay).after(attempt, error);
         check(!grown.isNegative(), "delay must not be negative", grown);
-        final long cappedMs = Math.min(Report.delayMs(grown), Report.delayMs(maxDelay));
-        return Report.delayMs(Duration.ofMillis((long) Math.ceil(cappedMs * (1 + jitter * random))));
+        final long cappedMs = Math.min(delayMs(grown), delayMs(maxDelay));
+        return delayMs(Duration.ofMillis((long) Math.ceil(cappedMs * (1 + jitter * random))));
+    }
+
+    /** Converts a delay to one that the cluster accepts. */
+    static long delayMs(final Duration delay) {
+        return Fields.millis(delay.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : delay);
     }
 }

@@ -13,6 +13,6 @@ import java.util.Optional;
 public record ScheduledJob(Job job, Optional<Instant> nextRun, Optional<String> rule) {
     /** Returns how many runs a recurring job has skipped since it last added one. */
     public long skippedRuns() {
-        return job.skippedRuns;
+        return job.state.skippedRuns;
     }
 }

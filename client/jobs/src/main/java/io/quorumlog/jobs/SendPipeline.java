@@ -44,8 +44,7 @@ final class SendPipeline {
             final List<Reply> replies = link.pipeline(commands);
             for (int i = 0; i < sends.size(); i++) {
                 repliesBySend.put(sends.get(i), replies.get(i));
-                if (replies.get(i) instanceof Reply.Failure failure
-                        && new JobsException(failure.text()).isUncertain()) {
+                if (replies.get(i) instanceof Reply.Failure failure && Errors.isUncertain(Errors.of(failure.text()))) {
                     hasLostReply = true;
                     sends.get(i).onLostReply(commands.get(i), sentNs, settings.idmpDuration());
                 }

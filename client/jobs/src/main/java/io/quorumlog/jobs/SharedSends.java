@@ -82,13 +82,13 @@ final class SharedSends {
             if (!withdraw(waiter)) {
                 waiter.send.abandon();
             }
-            throw JobsException.interrupted().causedBy(e);
+            throw Errors.causedBy(Errors.interrupted(), e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof JobsException failure) {
                 throw failure;
             }
             waiter.send.abandon();
-            throw new JobsException("the request has failed with " + e.getCause()).causedBy(e);
+            throw Errors.of("the request has failed with " + e.getCause(), e);
         }
     }
 

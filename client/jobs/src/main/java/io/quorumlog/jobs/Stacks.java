@@ -119,6 +119,6 @@ final class Stacks {
 
     /** This includes the line break. */
     private static int bytes(final String line) {
-        return Link.bytesOf(line).length + 1;
+        return Fields.bytesOf(line).length + 1;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.NewJob.Mode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,31 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A tracked job for {@link JobQueue#submit} or {@link Outbox#submit}. Each method returns a changed copy. */
 public final class Submission {
-    /** What a submission does if its key has a job. */
-    enum Mode {
-        UNTIL_ENDED("ended"),
-        UNTIL_STARTED("started"),
-        REPLACE("replace");
-
-        /** The value of the outbox's column submit. */
-        final String inOutbox;
-
-        Mode(final String inOutbox) {
-            this.inOutbox = inOutbox;
-        }
-
-        static Mode ofOutbox(final String value) {
-            return Stream.of(values())
-                    .filter(mode -> mode.inOutbox.equals(value))
-                    .findFirst()
-                    .orElseThrow();
-        }
-    }
 
     final Map<String, ?> fields;
 

@@ -55,7 +55,7 @@ public final class TestJobs {
 
     /** Lists a queue's jobs in the order of sending, except those that were replaced, canceled or drained. */
     public List<RecordedJob> recorded(final String queue) {
-        return recorder.recorded(queue);
+        return recorder.recorded(queue).stream().map(RecordedJob::new).toList();
     }
 
     /** Makes one further call that sends throw a {@link SendException} of this kind, and record nothing. An outbox ignores it. */
@@ -107,7 +107,7 @@ public final class TestJobs {
 
     /** Returns the number of jobs. */
     private int runDue(final String queue, final Instant until, final Runner runner) throws Exception {
-        final int most = recorded(queue).size() + MAX_ADDED_RUNS;
+        final int most = recorder.recorded(queue).size() + MAX_ADDED_RUNS;
         for (int runs = 0; runs <= most; runs++) {
             final Optional<Recorder.Run> next = recorder.beginRun(queue, until, jobs.middleware);
             if (next.isEmpty()) {

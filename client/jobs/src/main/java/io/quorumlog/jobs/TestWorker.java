@@ -33,7 +33,7 @@ final class TestWorker {
         policy = recorder.policy(queue);
     }
 
-    void runToEnd(final RecordedJob recorded) throws Exception {
+    void runToEnd(final Entry recorded) throws Exception {
         int number = 1;
         for (int runs = 0; runs < MAX_RUNS; runs++) {
             final Recorder.Run run = recorder.beginAttempt(recorded, number, name, client.middleware());
@@ -73,13 +73,14 @@ final class TestWorker {
                     Optional.ofNullable(report.at(number, 0).reason());
             callOnDead(run.recorded(), new Death(policy.queue(), run.recorded().messageId(), number, reason));
         }
-        return new RecordedAttempt(job, number, ending.outcome(), error, delay, Optional.ofNullable(job.timeLimit));
+        return new RecordedAttempt(
+                job, number, ending.outcome(), error, delay, Optional.ofNullable(RunState.of(job).timeLimit));
     }
 
     private Optional<Throwable> call(final Job job) {
         final boolean timesOut = recorder.takePlannedTimeout();
         if (timesOut) {
-            job.stopRequest.make(CancelReason.TIME_LIMIT, Thread.currentThread());
+            RunState.of(job).stopRequest.make(CancelReason.TIME_LIMIT, Thread.currentThread());
         }
         try {
             dispatcher.call(job, policy);
@@ -87,7 +88,7 @@ final class TestWorker {
         } catch (Throwable thrown) {
             return Optional.of(thrown);
         } finally {
-            job.hasEnded = true;
+            RunState.of(job).hasEnded = true;
             if (timesOut) {
                 Thread.interrupted();
             }
@@ -98,7 +99,7 @@ final class TestWorker {
         if (!recorder.isRunning(run.recorded())) {
             return CancelReason.LOST;
         }
-        return run.job().stopRequest.reason();
+        return RunState.of(run.job()).stopRequest.reason();
     }
 
     /** Does what the cluster would do with a report, and returns the delay unless the job dies. */
@@ -113,7 +114,7 @@ final class TestWorker {
         return Optional.of(delay);
     }
 
-    private void callOnDead(final RecordedJob recorded, final Death death) throws Exception {
+    private void callOnDead(final Entry recorded, final Death death) throws Exception {
         final JobHandler onDead = options.onDead();
         if (onDead == null) {
             return;
@@ -121,7 +122,7 @@ final class TestWorker {
         final MiddlewareChain middleware = client.middleware();
         final Dispatcher deadJobDispatcher =
                 new Dispatcher(onDead, options.forDeadJobs().rules(), middleware);
-        final Job job = recorded.job(1, middleware).asDead(death);
+        final Job job = RunState.of(recorded.job(1, middleware)).asDead(death).job;
         if (deadJobDispatcher.hasHandlerFor(job)) {
             final DeadLetterGroups groups = new DeadLetterGroups(client.link(), policy.group());
             deadJobDispatcher.call(job, groups.policy(policy.queue(), policy.timeoutMs()));

@@ -66,8 +66,8 @@ final class Warnings {
         return fields;
     }
 
-    void onLookedUp(final String queue, final JobRecord job) {
-        final String key = job.reference.id() == null ? job.reference.key() : null;
+    void onLookedUp(final String queue, final JobReference job) {
+        final String key = job.id() == null ? job.key() : null;
         if (key != null && JobReference.isPlainId(key) && !hasWarnedOfId.getAndSet(true)) {
             Log.warn("found no job of '" + queue + "' with the key " + key
                     + ", which looks like a job's ID; only a job from submit can be found by its ID");

@@ -55,7 +55,7 @@ final class Watchdog {
             usableNs = System.nanoTime();
         } else if (Link.since(usableNs).compareTo(longest) >= 0) {
             hasGivenUp = true;
-            throw new JobsException("handlers that ignore their time limit hold every slot; restart the process");
+            throw Errors.of("handlers that ignore their time limit hold every slot; restart the process");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.ERROR;
 
+import io.quorumlog.jobs.PolicySource.NamedQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +75,7 @@ public final class Worker implements AutoCloseable {
         try {
             policies.refresh();
         } catch (JobsException e) {
-            if (!e.isRetriable()) {
+            if (!Errors.isRetriable(e)) {
                 throw e;
             }
         }
@@ -215,7 +216,7 @@ public final class Worker implements AutoCloseable {
                 "weights and rotate both choose the order of the queues; use only one of them";
 
         private final Jobs jobs;
-        private final List<JobQueue> queues;
+        private final List<NamedQueue> queues;
         private int concurrency = 1;
         private boolean rotates;
         private List<Integer> weights = List.of();
@@ -228,7 +229,9 @@ public final class Worker implements AutoCloseable {
         Builder(final Jobs jobs, final List<JobQueue> queues) {
             require(!queues.isEmpty(), "a worker needs at least one queue");
             this.jobs = jobs;
-            this.queues = queues;
+            this.queues = queues.stream()
+                    .map(queue -> new NamedQueue(queue.name(), queue.group))
+                    .toList();
         }
 
         private static void require(final boolean holds, final String message) {
@@ -265,7 +268,7 @@ public final class Worker implements AutoCloseable {
         }
 
         private List<String> queueNames() {
-            return queues.stream().map(JobQueue::name).toList();
+            return queues.stream().map(NamedQueue::name).toList();
         }
 
         /**
@@ -304,7 +307,7 @@ public final class Worker implements AutoCloseable {
          * limit defaults to five minutes.
          */
         public Builder onDead(final JobHandler handler) {
-            onDead = Objects.requireNonNull(handler, "handler");
+            onDead = JobRouter.unwrap(Objects.requireNonNull(handler, "handler"));
             return this;
         }
 
@@ -336,7 +339,7 @@ public final class Worker implements AutoCloseable {
         private Worker build(final JobHandler handler) {
             final WorkerOptions options = new WorkerOptions(
                     queues, concurrency, rotates, weights, rules, failsWhenHung, gracePeriod, listener, onDead);
-            return new Worker(jobs, options, handler);
+            return new Worker(jobs, options, JobRouter.unwrap(handler));
         }
 
         /**
@@ -381,7 +384,7 @@ public final class Worker implements AutoCloseable {
                 final JobsException.Kind kind =
                         cause instanceof JobsException error ? error.kind() : JobsException.Kind.OTHER;
                 final String reason = cause instanceof JobsException ? cause.getMessage() : Reasons.of(cause);
-                throw new JobsException(kind, worker + " has failed: " + reason).causedBy(cause);
+                throw Errors.of(kind, worker + " has failed: " + reason, cause);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.PolicySource.NamedQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of a {@link Worker.Builder} when its worker starts. */
 record WorkerOptions(
-        List<JobQueue> queues,
+        List<NamedQueue> queues,
         int concurrency,
         boolean rotates,
         List<Integer> weights,

@@ -73,7 +73,7 @@ final class EndingsTest extends ScriptedTest {
         final Worker worker = worker().start(job -> handle(columns.get(1), job));
         until(() -> !runs.isEmpty());
         switch (cancellation) {
-            case "time-limit" -> runs.getFirst().timeLimit = Duration.ZERO;
+            case "time-limit" -> RunState.of(runs.getFirst()).timeLimit = Duration.ZERO;
             case "lost" -> link.always("XCLAIM", List.of());
             case "expired" -> link.always("XCLAIM", new Reply.Failure("NOLEADER none"));
             case "closing" -> worker.close();

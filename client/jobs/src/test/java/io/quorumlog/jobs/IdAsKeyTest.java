@@ -59,6 +59,8 @@ final class IdAsKeyTest extends TrackedScriptedTest {
                 .toList();
         assertEquals(
                 List.of("key:5:gone", "7000:6:used", "key:k", ISSUED),
-                mail.find(keys, false).stream().map(job -> job.reference.text()).toList());
+                mail.tracked.find(keys, false).stream()
+                        .map(job -> job.reference.text())
+                        .toList());
     }
 }

@@ -88,11 +88,12 @@ class JobTest {
 
     @Test
     void theKeyAndTheDueTimeAreNoFields() {
-        final Job job = new Job(
-                "mail",
-                "1-0",
-                Map.of("job-at", "1800000000000".getBytes(UTF_8), "job-key", "k".getBytes(UTF_8)),
-                () -> 1);
+        final Job job = new RunState(
+                        "mail",
+                        "1-0",
+                        Map.of("job-at", "1800000000000".getBytes(UTF_8), "job-key", "k".getBytes(UTF_8)),
+                        () -> 1)
+                .job;
         assertEquals(Optional.of("k"), job.key());
         assertEquals(Optional.of(Instant.ofEpochSecond(1_800_000_000)), job.dueAt());
         assertEquals(Map.of(), job.fields());
@@ -105,7 +106,7 @@ class JobTest {
     @Test
     void aFollowUpAfterTheHandlerIsRefusedRatherThanLost() {
         final Job job = Job.of(Map.of());
-        job.hasEnded = true;
+        RunState.of(job).hasEnded = true;
         assertThrows(IllegalStateException.class, () -> job.followUp("mail", Map.of()));
     }
 }

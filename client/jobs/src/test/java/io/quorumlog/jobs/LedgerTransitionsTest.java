@@ -129,8 +129,8 @@ class LedgerTransitionsTest {
     }
 
     private Job start(final HeldJob held) {
-        final Job run = new Job(held.id.queue(), held.id.id(), Map.of(), () -> 1);
-        run.timeLimit = Duration.ofMinutes(1);
+        final Job run = new RunState(held.id.queue(), held.id.id(), Map.of(), () -> 1).job;
+        RunState.of(run).timeLimit = Duration.ofMinutes(1);
         runs.add(run);
         return run;
     }

@@ -43,10 +43,9 @@ class LinkTest {
             return true;
         });
 
-        assertTrue(assertThrows(JobsException.class, () -> link.call("XACK", "q", "g", "1"))
-                .isUncertain());
-        assertTrue(assertThrows(JobsException.class, () -> link.transaction(List.of(List.of("XACK", "q", "g", "1"))))
-                .isUncertain());
+        assertTrue(Errors.isUncertain(assertThrows(JobsException.class, () -> link.call("XACK", "q", "g", "1"))));
+        assertTrue(Errors.isUncertain(
+                assertThrows(JobsException.class, () -> link.transaction(List.of(List.of("XACK", "q", "g", "1"))))));
         assertEquals(0, link.answers());
 
         link.retry(() -> link.call("DBSIZE"));
@@ -59,7 +58,7 @@ class LinkTest {
                 JobsException.class,
                 () -> link.retry(() -> {
                     Thread.currentThread().interrupt();
-                    throw new JobsException("OOM full");
+                    throw Errors.of("OOM full");
                 }));
 
         assertTrue(Thread.interrupted());

@@ -43,8 +43,8 @@ class OptionsTest {
                 .rate(6, Duration.ofSeconds(7));
         assertEquals(
                 "{backoff=2000, group=g, maxdeliver=4, maxpending=5, orderby=user, rate=6, rate-ms=7000, redeliver=1000}",
-                all.values.toString());
-        assertEquals(Map.of("maxdeliver", "3"), base.values);
+                all.declaration().values().toString());
+        assertEquals(Map.of("maxdeliver", "3"), base.declaration().values());
         assertThrows(IllegalArgumentException.class, () -> base.keepEnded(-1));
     }
 

@@ -65,6 +65,6 @@ final class OwnKeyTest {
         assertEquals(
                 List.of("XJOBADD", "mail", "k", "AFTER", serial, "AT", "+3600s", "FIELDS"),
                 jobs.getFirst().command());
-        assertEquals(Submission.Mode.UNTIL_STARTED, jobs.getFirst().mode());
+        assertEquals(NewJob.Mode.UNTIL_STARTED, jobs.getFirst().mode());
     }
 }

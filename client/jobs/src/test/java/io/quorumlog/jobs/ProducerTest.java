@@ -99,7 +99,7 @@ class ProducerTest extends ScriptedTest {
     void anErrorHasAKindThatDecidesOnRetries(final String line) {
         final String[] sides = line.split(" -> ", 2);
         link.once("XADD", new Reply.Failure(sides[0]));
-        String result = SharedCases.word(new JobsException(sides[0]).kind()) + " retried";
+        String result = SharedCases.word(Errors.of(sides[0]).kind()) + " retried";
         try {
             mail.send(FIELDS);
         } catch (SendException e) {

@@ -90,7 +90,7 @@ class RepeatsTest extends ScriptedTest {
     @Test
     void aSendThatSharesEachRequestWithANewOne() {
         script("1-0");
-        final SendPipeline pipeline = new SendPipeline(link, jobs.setup, new ProducerNames());
+        final SendPipeline pipeline = new SendPipeline(link, new QueueSetup(link), new ProducerNames());
         final Send send = newSend(FIELDS);
         boolean hasFailed = true;
         for (int i = 0; hasFailed && i <= attempts.size(); i++) {

@@ -61,6 +61,10 @@ final class ScriptedLink extends Link {
         });
     }
 
+    Jobs newClient() {
+        return new Jobs(this);
+    }
+
     /** Answers the requests that start with a regular expression. The reply may be a supplier. Later answers take precedence. */
     void always(final String start, final Object reply) {
         script.push(new Answer(Pattern.compile(start), reply, false));

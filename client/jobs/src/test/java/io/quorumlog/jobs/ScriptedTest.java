@@ -45,7 +45,7 @@ abstract class ScriptedTest {
 
     /** Lasts until the run is canceled, without noticing that. */
     static void ignoreCancellation(final Job job) {
-        ScriptedLink.until(() -> job.stopRequest.reason() != null);
+        ScriptedLink.until(() -> RunState.of(job).stopRequest.reason() != null);
     }
 
     static JobHandler throwing(final Exception error) {

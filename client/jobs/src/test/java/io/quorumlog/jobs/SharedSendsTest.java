@@ -27,7 +27,7 @@ class SharedSendsTest {
     private final List<String> pipelines = new CopyOnWriteArrayList<>();
 
     private ScriptedLink link = new ScriptedLink();
-    private Jobs jobs = new Jobs(link);
+    private Jobs jobs = link.newClient();
 
     private record Caller(Thread thread, CompletableFuture<String> ended) {
         String result() {
@@ -95,7 +95,7 @@ class SharedSendsTest {
     }
 
     private List<Reply> attempt(final Send... sends) {
-        return new SendPipeline(link, jobs.setup, new ProducerNames()).attempt(List.of(sends));
+        return new SendPipeline(link, new QueueSetup(link), new ProducerNames()).attempt(List.of(sends));
     }
 
     @Test
@@ -146,7 +146,7 @@ class SharedSendsTest {
     void aJobWhoseWaitTimesOutIsNeverSent() {
         jobs.close();
         link = new ScriptedLink(Duration.ofMillis(20));
-        jobs = new Jobs(link);
+        jobs = link.newClient();
         occupyAllConnections();
         assertEquals("UNAVAILABLE 0", send("mail", "a"));
         answers.release();

@@ -50,7 +50,7 @@ final class TestWorkerTest extends RetryingTest {
         final JobHandler onDead = job -> {
             assertEquals(handle.id(), job.id());
             assertFinds("attempts=3.*boom", job.death());
-            assertEquals(Duration.ofMinutes(5), job.timeLimit);
+            assertEquals(Duration.ofMinutes(5), RunState.of(job).timeLimit);
             job.followUp("alerts", FIELDS);
         };
         worker().onDead(onDead)

@@ -97,9 +97,9 @@ final class TrackedCases {
         try {
             return call(words).toString().replace(HUGE, "huge");
         } catch (JobNotDoneException e) {
-            return "not-done " + e.status().state().word();
+            return "not-done " + States.word(e.status().state());
         } catch (WaitTimeoutException e) {
-            return "timeout " + e.status().orElseThrow().state().word();
+            return "timeout " + States.word(e.status().orElseThrow().state());
         } catch (JobRefusedException e) {
             return "refused " + e.reason();
         } catch (IllegalArgumentException e) {
@@ -174,7 +174,7 @@ final class TrackedCases {
     private Object askHandle(final String call, final JobHandle handle, final List<String> rest)
             throws InterruptedException {
         return switch (call) {
-            case "state" -> handle.status().state().word();
+            case "state" -> States.word(handle.status().state());
             case "value" -> handle.status().job().text("v");
             case "type" -> handle.status().type().orElse("none");
             case "attempts" -> handle.status().attempts();
@@ -191,7 +191,7 @@ final class TrackedCases {
             case "due" -> handle.status().job().dueAt().isPresent();
             case "same" ->
                 handle.status().id().equals(handle(rest.get(0)).status().id());
-            case "wait" -> waitBriefly(handle).state().word();
+            case "wait" -> States.word(waitBriefly(handle).state());
             case "cancel" -> truth(handle.cancel(states(rest)));
             case "retry" -> truth(handle.retry(states(rest)));
             case "is" -> job().id().equals(handle.id()) && job().key().equals(handle.key());
@@ -341,7 +341,7 @@ final class TrackedCases {
     }
 
     private static String describe(final JobStatus status) {
-        return status.job().text("v") + ":" + status.state().word();
+        return status.job().text("v") + ":" + States.word(status.state());
     }
 
     private static String describe(final BulkResult result) {

@@ -139,7 +139,7 @@ class TrackedWorkerTest extends TrackedScriptedTest {
         final ProgressReporter reporter = new ProgressReporter(link, worker().start(WAIT).policies);
         for (final HeldJob.Ownership each : List.of(ownership, HeldJob.Ownership.OWNED)) {
             final HeldJob held = new HeldJob(new HeldJob.Id("mail", "1-0"), ID, Map.of(), "c1");
-            final Job job = new Job("mail", ID, Map.of(), () -> 1);
+            final Job job = new RunState("mail", ID, Map.of(), () -> 1).job;
             reporter.watch(held, job);
             job.setProgress(each.name());
             held.ownership = each;

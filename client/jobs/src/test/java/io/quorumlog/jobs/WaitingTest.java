@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -43,7 +44,7 @@ class WaitingTest extends TrackedScriptedTest {
     @ParameterizedTest
     @CsvSource({"0,10", "2000,2200", "30000,31000", "59900,60000"})
     void aPollIsDueAfterATenthOfTheWaitOrAtTheDeadline(final long sentMs, final long dueMs) {
-        final JobWait wait = new JobWait(mail, JobReference.ofId(ID), Duration.ofMinutes(1), 0);
+        final JobWait wait = new JobWait(mail.tracked, JobReference.ofId(ID), Duration.ofMinutes(1), 0);
         assertEquals(0, wait.dueNs);
         wait.onAnswer(new JobRecord(wait.reference(), JobState.READY), TimeUnit.MILLISECONDS.toNanos(sentMs));
         assertEquals(TimeUnit.MILLISECONDS.toNanos(dueMs), wait.dueNs);
@@ -131,9 +132,9 @@ class WaitingTest extends TrackedScriptedTest {
         link.once("XJOBGET mail 7000", List.of(brief("ready")));
         link.once("XJOBGET mail FULL", List.of(DONE));
         final long startNs = System.nanoTime();
-        final JobWait wait = new JobWait(mail, JobReference.ofId(ID), JobWait.FOREVER, startNs);
+        final JobWait wait = new JobWait(mail.tracked, JobReference.ofId(ID), JobWait.FOREVER, startNs);
         new JobPoller(5).add(wait);
-        wait.get();
+        assertEquals(JobState.DONE, wait.get(WaitingTest::lastState));
         assertTrue(Link.since(startNs).toMillis() >= 200);
     }
 
@@ -146,7 +147,7 @@ class WaitingTest extends TrackedScriptedTest {
         final JobWait overdue = addPolledWait(Duration.ofMinutes(1), JobWait.FOREVER, "overdue");
         answers.release();
         first.get();
-        overdue.get();
+        assertEquals(JobState.DONE, overdue.get(WaitingTest::lastState));
         assertEquals("XJOBGET mail FULL " + ID, link.requests("").get(1));
     }
 
@@ -167,11 +168,15 @@ class WaitingTest extends TrackedScriptedTest {
         assertEquals(List.of("mail", "last", "first", "young", "old"), queues.toList());
     }
 
+    private static JobState lastState(final JobWait wait) {
+        return Objects.requireNonNull(wait.lastAnswer()).state;
+    }
+
     /** Adds a wait that had lasted this long at its latest poll. The older it is, the longer it has been overdue. */
     private JobWait addPolledWait(final Duration waited, final Duration timeout, final String queue) {
         final long polledNs = System.nanoTime() - waited.plusMinutes(1).toNanos();
         final JobWait wait =
-                new JobWait(jobs.queue(queue), JobReference.ofId(ID), timeout, polledNs - waited.toNanos());
+                new JobWait(jobs.queue(queue).tracked, JobReference.ofId(ID), timeout, polledNs - waited.toNanos());
         wait.onAnswer(new JobRecord(wait.reference(), JobState.READY), polledNs);
         jobs.poller.add(wait);
         return wait;
@@ -191,7 +196,7 @@ class WaitingTest extends TrackedScriptedTest {
         final WaitOrder order = new WaitOrder();
         final long startNs = System.nanoTime();
         for (int waitedMs = 10_000; waitedMs >= 0; waitedMs--) {
-            final JobWait wait = new JobWait(mail, JobReference.ofId(ID), JobWait.FOREVER, startNs);
+            final JobWait wait = new JobWait(mail.tracked, JobReference.ofId(ID), JobWait.FOREVER, startNs);
             final long polledNs = startNs + TimeUnit.MILLISECONDS.toNanos(waitedMs);
             wait.onAnswer(new JobRecord(wait.reference(), JobState.READY), polledNs);
             wait.ended.complete(true);

@@ -221,7 +221,7 @@ final class OutboxRecoveryIT extends OutboxFixture {
             @Override
             List<Reply> transaction(final List<List<Object>> commands) {
                 assertFalse(pool.isBorrowed);
-                throw new JobsException("EXECABORT Transaction discarded because of: " + refusal);
+                throw Errors.of("EXECABORT Transaction discarded because of: " + refusal);
             }
         };
         insert("mail", "refused");

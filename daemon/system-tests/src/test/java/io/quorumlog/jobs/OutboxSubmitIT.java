@@ -57,7 +57,7 @@ final class OutboxSubmitIT extends OutboxFixture {
 
     private void assertStates(final String expected, final String... keys) {
         final Stream<String> states =
-                Stream.of(keys).map(key -> mail.job(key).status().state().word());
+                Stream.of(keys).map(key -> States.word(mail.job(key).status().state()));
         assertEquals(
                 expected, String.join(" ", states.toList()), () -> problems().toString());
     }

@@ -1,0 +1,31 @@
+package io.quorumlog.jobs;
+
+import java.util.List;
+
+/** Implements {@link PackageAccess}, which only a class in this package can do. */
+final class PublicTypes extends PackageAccess {
+    @Override
+    protected JobsException newError(final JobsException.Kind kind, final String message) {
+        return new JobsException(kind, message);
+    }
+
+    @Override
+    protected SendException newSendError(final JobsException cause, final List<String> added, final int uncertain) {
+        return new SendException(cause, added, uncertain);
+    }
+
+    @Override
+    protected Throwable escapeIfNeeded(final Throwable error) {
+        return EscapedError.ifNeeded(error);
+    }
+
+    @Override
+    protected Job newJob(final RunState state) {
+        return new Job(state);
+    }
+
+    @Override
+    protected RunState stateOf(final Job job) {
+        return job.state;
+    }
+}
