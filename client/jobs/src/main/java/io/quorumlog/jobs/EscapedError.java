@@ -1,5 +1,8 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.Credentials;
+import io.quorumlog.jobs.internal.values.Log;
+import io.quorumlog.jobs.internal.values.Reasons;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.HandlerRules;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

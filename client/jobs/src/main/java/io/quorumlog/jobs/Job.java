@@ -2,6 +2,11 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.jobs.internal.values.Fields;
+import io.quorumlog.jobs.internal.values.Log;
+import io.quorumlog.jobs.internal.values.NewJob;
+import io.quorumlog.jobs.internal.values.RetryRules;
+import io.quorumlog.jobs.internal.values.RunState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

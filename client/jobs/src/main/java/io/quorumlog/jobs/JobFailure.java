@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.Reasons;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

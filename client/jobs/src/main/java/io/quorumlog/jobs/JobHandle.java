@@ -1,9 +1,15 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.jobs.JobQueue.Cancellation;
-import io.quorumlog.jobs.JobStore.Action;
-import io.quorumlog.jobs.JobStore.Answer;
-import io.quorumlog.jobs.JobStore.Effect;
+import io.quorumlog.jobs.internal.tracked.JobRecord;
+import io.quorumlog.jobs.internal.tracked.JobStore.Action;
+import io.quorumlog.jobs.internal.tracked.JobStore.Answer;
+import io.quorumlog.jobs.internal.tracked.JobStore.Effect;
+import io.quorumlog.jobs.internal.tracked.JobWait;
+import io.quorumlog.jobs.internal.tracked.RecurringJobs;
+import io.quorumlog.jobs.internal.tracked.States;
+import io.quorumlog.jobs.internal.values.Errors;
+import io.quorumlog.jobs.internal.values.JobReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,15 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.outbox.OutboxSchema;
+import io.quorumlog.jobs.internal.producer.Receipt;
+import io.quorumlog.jobs.internal.tracked.BulkActions;
+import io.quorumlog.jobs.internal.tracked.JobPages;
+import io.quorumlog.jobs.internal.tracked.JobStore;
+import io.quorumlog.jobs.internal.tracked.States;
+import io.quorumlog.jobs.internal.tracked.TrackedQueue;
+import io.quorumlog.jobs.internal.values.Fields;
+import io.quorumlog.jobs.internal.values.JobReference;
+import io.quorumlog.jobs.internal.values.NewJob;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.setup.Remedies;
 import java.util.Objects;
 
 /** A job can't be canceled or retried. The message has the remedy. */

@@ -1,5 +1,7 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.HandlerRules;
+import io.quorumlog.jobs.internal.worker.Routes;
 import java.util.Objects;
 
 /**

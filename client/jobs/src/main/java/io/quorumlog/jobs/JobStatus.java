@@ -1,5 +1,10 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.setup.Remedies;
+import io.quorumlog.jobs.internal.tracked.JobRecord;
+import io.quorumlog.jobs.internal.tracked.States;
+import io.quorumlog.jobs.internal.values.Errors;
+import io.quorumlog.jobs.internal.values.RunState;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.Fields;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,21 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.internal.client.Backend;
+import io.quorumlog.jobs.internal.client.ClusterBackend;
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.producer.Calls;
+import io.quorumlog.jobs.internal.producer.Warnings;
+import io.quorumlog.jobs.internal.setup.Declaration;
+import io.quorumlog.jobs.internal.setup.QueueSetup;
+import io.quorumlog.jobs.internal.testing.Recorder;
+import io.quorumlog.jobs.internal.tracked.JobPoller;
+import io.quorumlog.jobs.internal.values.MiddlewareChain;
+import io.quorumlog.jobs.internal.worker.ClientParts;
+import io.quorumlog.jobs.internal.worker.GracePeriod;
+import io.quorumlog.jobs.internal.worker.HandlerThreads;
+import io.quorumlog.jobs.internal.worker.LateHandlers;
+import io.quorumlog.jobs.internal.worker.QueueOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

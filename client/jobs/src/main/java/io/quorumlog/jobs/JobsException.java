@@ -1,5 +1,7 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.PackageAccess;
+
 /** The cluster has refused a call, or has not confirmed it in time. {@link #kind()} tells why. */
 public class JobsException extends RuntimeException {
     /** Why a call has failed. Later versions may add kinds. */

@@ -2,6 +2,13 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.jobs.internal.outbox.OutboxDatabase;
+import io.quorumlog.jobs.internal.outbox.OutboxJson;
+import io.quorumlog.jobs.internal.outbox.OutboxSchema;
+import io.quorumlog.jobs.internal.testing.Recorder;
+import io.quorumlog.jobs.internal.values.Fields;
+import io.quorumlog.jobs.internal.values.JobReference;
+import io.quorumlog.jobs.internal.values.NewJob;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -2,6 +2,12 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.jobs.internal.outbox.OutboxDatabase;
+import io.quorumlog.jobs.internal.outbox.OutboxPosition;
+import io.quorumlog.jobs.internal.outbox.OutboxReceipts;
+import io.quorumlog.jobs.internal.outbox.OutboxSchema;
+import io.quorumlog.jobs.internal.outbox.OutboxTables;
+import io.quorumlog.jobs.internal.values.Errors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,6 +2,14 @@ package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.INFO;
 
+import io.quorumlog.jobs.internal.outbox.OutboxCommands;
+import io.quorumlog.jobs.internal.outbox.OutboxDatabase;
+import io.quorumlog.jobs.internal.outbox.OutboxHolds;
+import io.quorumlog.jobs.internal.outbox.OutboxReceipts;
+import io.quorumlog.jobs.internal.outbox.OutboxSchema;
+import io.quorumlog.jobs.internal.outbox.OutboxTables;
+import io.quorumlog.jobs.internal.outbox.OutboxTransfer;
+import io.quorumlog.jobs.internal.values.Log;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

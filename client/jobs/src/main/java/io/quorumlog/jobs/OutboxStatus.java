@@ -1,5 +1,8 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.outbox.OutboxDatabase;
+import io.quorumlog.jobs.internal.outbox.OutboxTables;
+import io.quorumlog.jobs.internal.values.Errors;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;

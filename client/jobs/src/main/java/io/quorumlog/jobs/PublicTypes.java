@@ -1,5 +1,7 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.PackageAccess;
+import io.quorumlog.jobs.internal.values.RunState;
 import java.util.List;
 
 /** Implements {@link PackageAccess}, which only a class in this package can do. */

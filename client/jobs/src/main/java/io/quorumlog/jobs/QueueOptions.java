@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.setup.Declaration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -2,6 +2,7 @@ package io.quorumlog.jobs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.jobs.internal.testing.Entry;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

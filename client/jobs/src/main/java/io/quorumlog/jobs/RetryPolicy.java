@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.RetryRules;
 import java.time.Duration;
 
 /**

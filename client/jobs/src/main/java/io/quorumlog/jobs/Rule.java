@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.Fields;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Objects;

@@ -1,6 +1,10 @@
 package io.quorumlog.jobs;
 
-import io.quorumlog.jobs.NewJob.Mode;
+import io.quorumlog.jobs.internal.values.Fields;
+import io.quorumlog.jobs.internal.values.JobReference;
+import io.quorumlog.jobs.internal.values.NewJob;
+import io.quorumlog.jobs.internal.values.NewJob.Mode;
+import io.quorumlog.jobs.internal.values.RunningJob;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

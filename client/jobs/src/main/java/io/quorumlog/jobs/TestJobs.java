@@ -1,6 +1,15 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.testing.RecordedWorkers;
+import io.quorumlog.jobs.internal.testing.Recorder;
+import io.quorumlog.jobs.internal.testing.TestWorker;
+import io.quorumlog.jobs.internal.values.Reasons;
+import io.quorumlog.jobs.internal.values.RunningJob;
+import io.quorumlog.jobs.internal.values.Stacks;
+import io.quorumlog.jobs.internal.values.StopRequest;
+import io.quorumlog.jobs.internal.worker.Report;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,26 @@ package io.quorumlog.jobs;
 
 import static java.lang.System.Logger.Level.ERROR;
 
-import io.quorumlog.jobs.PolicySource.NamedQueue;
+import io.quorumlog.jobs.internal.setup.PolicySource.NamedQueue;
+import io.quorumlog.jobs.internal.setup.QueueSetup;
+import io.quorumlog.jobs.internal.testing.Recorder;
+import io.quorumlog.jobs.internal.values.Errors;
+import io.quorumlog.jobs.internal.values.HandlerRules;
+import io.quorumlog.jobs.internal.values.Log;
+import io.quorumlog.jobs.internal.values.Reasons;
+import io.quorumlog.jobs.internal.values.Threads;
+import io.quorumlog.jobs.internal.worker.ClientParts;
+import io.quorumlog.jobs.internal.worker.DeadJobWorker;
+import io.quorumlog.jobs.internal.worker.Dispatcher;
+import io.quorumlog.jobs.internal.worker.GracePeriod;
+import io.quorumlog.jobs.internal.worker.HandlerPool;
+import io.quorumlog.jobs.internal.worker.HandlerThreads;
+import io.quorumlog.jobs.internal.worker.HeldJob;
+import io.quorumlog.jobs.internal.worker.JobRun;
+import io.quorumlog.jobs.internal.worker.Policies;
+import io.quorumlog.jobs.internal.worker.QueueOrder;
+import io.quorumlog.jobs.internal.worker.Receiver;
+import io.quorumlog.jobs.internal.worker.WorkerOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

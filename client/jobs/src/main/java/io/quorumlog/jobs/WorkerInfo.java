@@ -1,5 +1,8 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.worker.ConsumerNames;
+import io.quorumlog.jobs.internal.worker.Presence;
+
 /**
  * A live worker, from {@link JobQueue#workers}.
  *

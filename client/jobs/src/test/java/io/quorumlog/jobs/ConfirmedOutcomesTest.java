@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.internal.connection.Moment;
+import io.quorumlog.jobs.internal.worker.HeldJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
+import io.quorumlog.jobs.internal.worker.ProgressReporter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

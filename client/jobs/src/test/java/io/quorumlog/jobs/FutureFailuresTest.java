@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorumlog.jobs.internal.values.Reasons;
+import io.quorumlog.jobs.internal.values.RetryRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

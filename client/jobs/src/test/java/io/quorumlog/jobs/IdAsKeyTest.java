@@ -4,6 +4,7 @@ import static io.quorumlog.jobs.ScriptedLink.LOST_REPLY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.jobs.JobQueue.Cancellation;
+import io.quorumlog.jobs.internal.values.JobReference;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

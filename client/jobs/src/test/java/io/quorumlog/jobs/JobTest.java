@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.jobs.internal.values.RunState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Collects the library's log messages during a test. */
-final class LoggedLines implements BeforeEachCallback, AfterEachCallback {
+public final class LoggedLines implements BeforeEachCallback, AfterEachCallback {
     private static final Logger LOGGER = Logger.getLogger("io.quorumlog.jobs");
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -26,7 +26,7 @@ final class LoggedLines implements BeforeEachCallback, AfterEachCallback {
         LOGGER.setFilter(null);
     }
 
-    List<String> containing(final String part) {
+    public List<String> containing(final String part) {
         return lines.stream().filter(line -> line.contains(part)).toList();
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorumlog.fake.FakeNode;
+import io.quorumlog.jobs.internal.values.Fields;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

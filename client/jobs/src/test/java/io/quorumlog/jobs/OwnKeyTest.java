@@ -3,6 +3,7 @@ package io.quorumlog.jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.quorumlog.jobs.internal.values.NewJob;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.quorumlog.jobs.internal.values.RetryRules;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;

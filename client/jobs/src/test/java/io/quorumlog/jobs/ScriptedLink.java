@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.connection.Moment;
+import io.quorumlog.jobs.internal.values.Replies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,14 +24,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Records requests as text, and answers them from a script, or else as a node with empty queues would. A transaction is one request. */
-final class ScriptedLink extends Link {
-    static final Reply LOST_REPLY = new Reply.Failure("UNCERTAIN no reply");
+public final class ScriptedLink extends Link {
+    public static final Reply LOST_REPLY = new Reply.Failure("UNCERTAIN no reply");
 
     private record Answer(Pattern request, Object reply, boolean isOnce) {}
 
-    final AtomicInteger pipelines = new AtomicInteger();
-    volatile Consumer<List<String>> onPipeline = requests -> {};
-    volatile LongSupplier clock = System::nanoTime;
+    public final AtomicInteger pipelines = new AtomicInteger();
+    public volatile Consumer<List<String>> onPipeline = requests -> {};
+    public volatile LongSupplier clock = System::nanoTime;
 
     /** It stands still unless a test moves it, so that a busy machine lets no delivery expire. */
     volatile Moment moment = new Moment(0, 0);
@@ -38,11 +41,11 @@ final class ScriptedLink extends Link {
     private final List<String> consumers = new ArrayList<>();
     private long answers;
 
-    ScriptedLink() {
+    public ScriptedLink() {
         this(Duration.ofSeconds(20));
     }
 
-    ScriptedLink(final Duration timeout) {
+    public ScriptedLink(final Duration timeout) {
         super(QuorumLogClient.builder().servers("127.0.0.1:1"), timeout);
         always("XINFO GROUPS", List.of(List.of("name", "workers")));
         always("XINFO CONFIG", List.of("idmp-duration", 100, "idmp-maxsize", 2));
@@ -61,25 +64,25 @@ final class ScriptedLink extends Link {
         });
     }
 
-    Jobs newClient() {
+    public Jobs newClient() {
         return new Jobs(this);
     }
 
     /** Answers the requests that start with a regular expression. The reply may be a supplier. Later answers take precedence. */
-    void always(final String start, final Object reply) {
+    public void always(final String start, final Object reply) {
         script.push(new Answer(Pattern.compile(start), reply, false));
     }
 
-    void once(final String start, final Object reply) {
+    public void once(final String start, final Object reply) {
         script.push(new Answer(Pattern.compile(start), reply, true));
     }
 
-    void policy(final List<Object> settings) {
+    public void policy(final List<Object> settings) {
         always("XQUEUE OPEN (?!.* ONDEAD)", queueReply(settings));
     }
 
     /** Returns a reply of XQUEUE. Each difference has four words. */
-    static List<Object> queueReply(final List<Object> settings, final String... differences) {
+    public static List<Object> queueReply(final List<Object> settings, final String... differences) {
         final List<Object> policy = new ArrayList<>(List.of("redeliver", 150, "maxdeliver", 5));
         policy.addAll(settings);
         final List<List<String>> rows =
@@ -87,15 +90,15 @@ final class ScriptedLink extends Link {
         return List.of("differences", rows, "group", "workers", "policy", policy);
     }
 
-    static List<Object> delivery(final String queue, final String id) {
+    public static List<Object> delivery(final String queue, final String id) {
         return delivery(queue, id, "ada");
     }
 
-    static List<Object> delivery(final String queue, final String id, final String value) {
+    public static List<Object> delivery(final String queue, final String id, final String value) {
         return List.of(List.of(queue, List.of(List.of(id, List.of("to", value)))));
     }
 
-    void deliver(final String id) {
+    public void deliver(final String id) {
         once("XREADGROUP .*BLOCK", delivery("mail", id));
     }
 
@@ -114,7 +117,7 @@ final class ScriptedLink extends Link {
     }
 
     /** Leaves out the stack and the limit of a failure, because stacks change with the code. */
-    List<String> requests(final String start) {
+    public List<String> requests(final String start) {
         final Pattern pattern = Pattern.compile(start);
         return fullRequests("").stream()
                 .map(request -> request.replaceFirst("(?s) STACK .* ATTEMPTS \\d+", ""))
@@ -122,17 +125,17 @@ final class ScriptedLink extends Link {
                 .toList();
     }
 
-    String await(final String start) {
+    public String await(final String start) {
         until(() -> !requests(start).isEmpty());
         return requests(start).get(0);
     }
 
-    void awaitMore(final String start, final int count) {
+    public void awaitMore(final String start, final int count) {
         final int goal = requests(start).size() + count;
         until(() -> requests(start).size() >= goal);
     }
 
-    static void until(final BooleanSupplier condition) {
+    public static void until(final BooleanSupplier condition) {
         final long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             assertTrue(Link.since(startNs).toSeconds() < 20, "the condition has not come true");
@@ -145,14 +148,14 @@ final class ScriptedLink extends Link {
     }
 
     @Override
-    List<Reply> pipeline(final List<List<Object>> commands) {
+    public List<Reply> pipeline(final List<List<Object>> commands) {
         pipelines.incrementAndGet();
         onPipeline.accept(commands.stream().map(this::text).toList());
         return commands.stream().map(command -> encode(answer(text(command)))).toList();
     }
 
     @Override
-    List<Reply> transaction(final List<List<Object>> commands) {
+    public List<Reply> transaction(final List<List<Object>> commands) {
         final List<String> texts = commands.stream().map(this::text).toList();
         return Replies.list(encode(answer("MULTI " + String.join("; ", texts))));
     }
@@ -184,17 +187,17 @@ final class ScriptedLink extends Link {
     }
 
     @Override
-    synchronized long answers() {
+    public synchronized long answers() {
         return answers;
     }
 
     @Override
-    long nowNs() {
+    public long nowNs() {
         return clock.getAsLong();
     }
 
     @Override
-    Moment now() {
+    public Moment now() {
         return moment;
     }
 

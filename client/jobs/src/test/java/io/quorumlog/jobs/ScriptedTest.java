@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.RunState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,19 +10,19 @@ import org.junit.jupiter.api.Timeout;
 
 /** Gives each test a client on a {@link ScriptedLink}. */
 @Timeout(60)
-abstract class ScriptedTest {
-    static final Map<String, String> FIELDS = Map.of("to", "ada");
-    static final String REPORTS = "XACK|XNACK|MULTI";
+public abstract class ScriptedTest {
+    public static final Map<String, String> FIELDS = Map.of("to", "ada");
+    public static final String REPORTS = "XACK|XNACK|MULTI";
     static final String RELEASED = "XNACK mail workers SILENT IFOWNER c1 IDS 1 1-0";
-    static final JobHandler WAIT = job -> Thread.sleep(Long.MAX_VALUE);
+    public static final JobHandler WAIT = job -> Thread.sleep(Long.MAX_VALUE);
 
-    final ScriptedLink link = new ScriptedLink();
-    Jobs jobs = new Jobs(link);
-    JobQueue mail = jobs.queue("mail");
-    final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
+    public final ScriptedLink link = new ScriptedLink();
+    public Jobs jobs = new Jobs(link);
+    public JobQueue mail = jobs.queue("mail");
+    public final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
 
     @AfterEach
-    void closeClient() {
+    protected void closeClient() {
         jobs.close();
     }
 
@@ -30,12 +31,12 @@ abstract class ScriptedTest {
         mail = jobs.queue("mail");
     }
 
-    Worker.Builder worker() {
+    public Worker.Builder worker() {
         return jobs.worker(mail).gracePeriod(Duration.ZERO).onResult(result -> outcomes.add(result.outcome()));
     }
 
     /** Runs one job, closes the worker, and returns its reports. */
-    List<String> reportsOf(final JobHandler handler) {
+    public List<String> reportsOf(final JobHandler handler) {
         link.deliver("1-0");
         final Worker worker = worker().start(handler);
         ScriptedLink.until(() -> !outcomes.isEmpty());
@@ -48,7 +49,7 @@ abstract class ScriptedTest {
         ScriptedLink.until(() -> RunState.of(job).stopRequest.reason() != null);
     }
 
-    static JobHandler throwing(final Exception error) {
+    public static JobHandler throwing(final Exception error) {
         return job -> {
             throw error;
         };

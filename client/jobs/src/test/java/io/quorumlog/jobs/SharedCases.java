@@ -9,17 +9,17 @@ import java.util.Locale;
 import org.junit.jupiter.api.Named;
 
 /** Reads the test cases that the libraries of all languages run. */
-final class SharedCases {
+public final class SharedCases {
     private SharedCases() {}
 
-    static List<String> lines(final String file) throws IOException {
+    public static List<String> lines(final String file) throws IOException {
         return Files.readAllLines(Path.of("../testing/cases", file)).stream()
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
     }
 
     /** Returns the steps of each case, under its heading. */
-    static List<Named<List<String>>> cases(final String file) throws IOException {
+    public static List<Named<List<String>>> cases(final String file) throws IOException {
         final List<Named<List<String>>> cases = new ArrayList<>();
         for (final String line : lines(file)) {
             if (line.startsWith("case ")) {
@@ -31,7 +31,7 @@ final class SharedCases {
         return cases;
     }
 
-    static String word(final Enum<?> constant) {
+    public static String word(final Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

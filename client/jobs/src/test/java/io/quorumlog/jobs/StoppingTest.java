@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.internal.setup.QueueSetup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

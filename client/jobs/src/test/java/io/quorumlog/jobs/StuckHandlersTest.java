@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.worker.DeadLetterGroups;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.jobs.internal.testing.Recorder;
+import io.quorumlog.jobs.internal.values.RunState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;

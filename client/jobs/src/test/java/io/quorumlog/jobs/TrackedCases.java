@@ -3,6 +3,8 @@ package io.quorumlog.jobs;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.jobs.internal.tracked.States;
+import io.quorumlog.jobs.internal.values.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

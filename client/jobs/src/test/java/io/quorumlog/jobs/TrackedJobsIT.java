@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.values.Replies;
 import io.quorumlog.test.QuorumLogCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,7 +68,7 @@ class TrackedJobsIT {
         final AtomicLong clockNs = new AtomicLong();
         final Link link = new Link(QuorumLogClient.builder().servers(cluster.servers()), Jobs.DEFAULT_TIMEOUT) {
             @Override
-            long nowNs() {
+            public long nowNs() {
                 return clockNs.get();
             }
         };

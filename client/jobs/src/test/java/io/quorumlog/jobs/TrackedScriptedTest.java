@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.function.Executable;
 
 /** Adds what the scripted tests of tracked jobs share. */
-abstract class TrackedScriptedTest extends ScriptedTest {
+public abstract class TrackedScriptedTest extends ScriptedTest {
     static final String ID = "7000:k";
     static final List<String> MESSAGE = List.of("job-serial", "7000", "job-key", "k");
 
-    static Reply error(final String text) {
+    public static Reply error(final String text) {
         return new Reply.Failure(text);
     }
 
@@ -32,7 +32,7 @@ abstract class TrackedScriptedTest extends ScriptedTest {
         return List.of("1-0", Stream.concat(MESSAGE.stream(), Stream.of(fields)).toList());
     }
 
-    static <T extends Throwable> T assertFails(final Class<T> type, final String part, final Executable call) {
+    public static <T extends Throwable> T assertFails(final Class<T> type, final String part, final Executable call) {
         final T error = assertThrows(type, call);
         assertTrue(String.valueOf(error.getMessage()).contains(part), error::toString);
         return error;

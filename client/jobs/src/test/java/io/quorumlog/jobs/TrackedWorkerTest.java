@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.values.RunState;
+import io.quorumlog.jobs.internal.worker.HeldJob;
+import io.quorumlog.jobs.internal.worker.ProgressReporter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static io.quorumlog.jobs.ScriptedLink.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.internal.worker.HeldJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,6 +3,8 @@ package io.quorumlog.jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.quorumlog.jobs.internal.values.Log;
+import io.quorumlog.jobs.internal.values.Reasons;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.tracked.JobPoller;
+import io.quorumlog.jobs.internal.tracked.JobRecord;
+import io.quorumlog.jobs.internal.tracked.JobWait;
+import io.quorumlog.jobs.internal.tracked.WaitOrder;
+import io.quorumlog.jobs.internal.values.JobReference;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.auth.Users;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.internal.values.Replies;
 import io.quorumlog.postgres.PostgresServer;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.jobs.internal.connection.Link;
+import io.quorumlog.jobs.internal.values.Errors;
 import io.quorumlog.process.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -219,7 +221,7 @@ final class OutboxRecoveryIT extends OutboxFixture {
     private void relayAgainst(final String refusal) {
         final Link link = new Link(connection("relay"), ProcessCluster.PATIENCE) {
             @Override
-            List<Reply> transaction(final List<List<Object>> commands) {
+            public List<Reply> transaction(final List<List<Object>> commands) {
                 assertFalse(pool.isBorrowed);
                 throw Errors.of("EXECABORT Transaction discarded because of: " + refusal);
             }

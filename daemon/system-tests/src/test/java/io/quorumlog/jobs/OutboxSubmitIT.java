@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorumlog.jobs.internal.tracked.States;
+import io.quorumlog.jobs.internal.values.Replies;
 import io.quorumlog.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;

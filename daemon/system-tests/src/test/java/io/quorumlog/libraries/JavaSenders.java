@@ -60,6 +60,6 @@ final class JavaSenders {
     /** Only its stack shows that a blocking call has begun. */
     private static boolean isSending(final Thread sender) {
         return Stream.of(sender.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals("io.quorumlog.jobs.Producer"));
+                .anyMatch(frame -> frame.getClassName().equals("io.quorumlog.jobs.internal.producer.Producer"));
     }
 }

@@ -1,0 +1,5 @@
+/** Finds, awaits and changes tracked jobs. Start with {@code JobStore}. */
+@NullMarked
+package io.quorumlog.jobs.internal.tracked;
+
+import org.jspecify.annotations.NullMarked;
