@@ -31,6 +31,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit6</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-fake-node</artifactId>
       <scope>test</scope>
