@@ -61,6 +61,8 @@ public record ScheduledTime(
     /** Seconds, microseconds or nanoseconds. */
     private static final Pattern OTHER_UNIT = Pattern.compile("([1-9](?:[0-9]{9}|[0-9]{15}|[0-9]{18}))(?:\\.[0-9]*)?");
 
+    private static final Pattern PERIOD_OF_LEVEL_12 = Pattern.compile("([0-9]{1,9}(ms|s|m|h|d)){1,5}");
+
     private static final int DIGITS_OF_MS = 13;
 
     /** The offset may be Z, +02, +0200 or +02:00. */
@@ -124,10 +126,18 @@ public record ScheduledTime(
         return faultyRule(rule.text().quoted() + ", which needs REPLACEBY on the stream, and a key of its own");
     }
 
-    /** A leader of release 0.10 can't read a rule with a year, and would stop its runs. */
+    /** A leader of release 0.10 can't read a rule with a year or a period such as 1w, and would stop its runs. */
     public ScheduledTime readableAt(final int level) {
-        if (level < Level.NEWEST && rule != null && rule.times() instanceof CronRule cron && cron.hasYear) {
+        if (level >= Level.NEWEST || rule == null) {
+            return this;
+        }
+        if (rule.times() instanceof CronRule cron && cron.hasYear) {
             return faultyRule(rule.text().quoted() + ", whose year needs feature level 13; leave that field out");
+        }
+        if (rule.times() instanceof Recurrence.Every
+                && !PERIOD_OF_LEVEL_12.matcher(rule.text().words().getLast()).matches()) {
+            return faultyRule(
+                    rule.text().quoted() + ", whose period needs feature level 13; use whole ms, s, m, h or d");
         }
         return this;
     }
@@ -182,7 +192,7 @@ public record ScheduledTime(
     private static ScheduledTime ofDelay(final String text, final long nowMs) {
         final Duration delay = TimeText.duration(text);
         if (delay == null) {
-            return unreadable("is not a delay in whole ms, s, m, h or d");
+            return unreadable("is not a delay in ms, s, m, h, d or w");
         }
         return nowMs < PolicyRows.FIRST_TIME_MS
                 ? unreadable("is a delay, but the leader's clock is not set")

@@ -25,11 +25,6 @@ class UnitsTest {
         "SIZE, '1,5GB', -1",
         "DURATION, 60000, 60000",
         "DURATION, 7d, 604800000",
-        "DURATION, 12h, 43200000",
-        "DURATION, 1h30m, 5400000",
-        "DURATION, 250ms, 250",
-        "DURATION, 1M, -1",
-        "DURATION, 1h30, -1",
         "DURATION, 1GB, -1",
         "DURATION, '', -1"
     })

@@ -206,6 +206,15 @@ class RecurrenceTest {
         assertEquals(withoutYear, withoutYear.readableAt(12));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1w, false", "1.5h, false", "5min, false", "1H, false", "7d, true", "1h30m skip-if-waiting, true"})
+    void periodIsRefusedWhileALeaderMayNotReadIt(final String period, final boolean isReadAtLevel12) {
+        final ScheduledTime time = sent("every " + period);
+
+        assertEquals(null, time.readableAt(13).fault());
+        assertEquals(isReadAtLevel12, time.readableAt(12).fault() == null);
+    }
+
     @Test
     void errorIsOneShortLine() {
         final String fault = String.valueOf(
