@@ -9,6 +9,7 @@ import io.quorumlog.bench.load.OpenLoop;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.PasswordPrompt;
+import io.quorumlog.codec.text.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -171,12 +172,10 @@ final class LoadMain implements Callable<Integer> {
     }
 
     private InetSocketAddress address(final String server) {
-        final int colon = server.lastIndexOf(':');
-        try {
-            final String host = server.substring(0, colon).replaceAll("^\\[|]$", "");
-            return new InetSocketAddress(host, Integer.parseInt(server.substring(colon + 1)));
-        } catch (final IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--servers '" + server + "': must be HOST:PORT", e);
+        final HostPort address = HostPort.parse(server);
+        if (address == null) {
+            throw new ParameterException(spec.commandLine(), "--servers '" + server + "' must be " + HostPort.EXPECTED);
         }
+        return new InetSocketAddress(address.host(), address.port());
     }
 }

@@ -1,10 +1,10 @@
 package io.quorumlog.node;
 
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.HttpPort;
 import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.node.config.ClusterSpec;
-import io.quorumlog.node.config.HostPort;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.monitor.HttpEndpoints;
 import io.quorumlog.node.monitor.NodeMetrics;

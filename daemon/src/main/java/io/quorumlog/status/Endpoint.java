@@ -1,5 +1,6 @@
 package io.quorumlog.status;
 
+import io.quorumlog.codec.text.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +15,8 @@ public record Endpoint(String host, String port) {
         if (address == null || address.isEmpty()) {
             return NOWHERE;
         }
-        final int colon = address.lastIndexOf(':');
-        final String host = address.substring(0, colon);
-        final boolean isBracketed = host.startsWith("[") && host.endsWith("]");
-        return new Endpoint(isBracketed ? host.substring(1, host.length() - 1) : host, address.substring(colon + 1));
+        final HostPort parts = HostPort.of(address);
+        return new Endpoint(parts.host(), Integer.toString(parts.port()));
     }
 
     /** The form that messages to subscribers have. */

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.node.config.ConfigException;
-import io.quorumlog.node.config.HostPort;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.config.Setting;
 import io.quorumlog.state.Compaction;

@@ -6,7 +6,7 @@ import static org.agrona.BitUtil.SIZE_OF_LONG;
 import static org.agrona.BitUtil.SIZE_OF_SHORT;
 
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.codec.text.Addresses;
+import io.quorumlog.codec.text.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -347,7 +347,7 @@ public final class Handshake extends PeerMessage {
         final List<String> words =
                 List.of(buffer().getStringWithoutLengthAscii(offset() + start, shortAt(start - SIZE_OF_SHORT))
                         .split(" "));
-        return words.size() == 2 && words.stream().allMatch(Addresses::isValid) ? words : List.of();
+        return words.size() == 2 && words.stream().allMatch(HostPort::isValid) ? words : List.of();
     }
 
     private int peerOffset(final int i) {

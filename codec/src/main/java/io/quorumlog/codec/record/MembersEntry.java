@@ -2,7 +2,7 @@ package io.quorumlog.codec.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.quorumlog.codec.text.Addresses;
+import io.quorumlog.codec.text.HostPort;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ public record MembersEntry(long clusterIdHigh, List<Member> members, List<Intege
     public static final int MAX_MEMBERS = 11;
 
     public static final int MAX_REMOVED = 1024;
-    public static final int MAX_LENGTH = 12 + MAX_MEMBERS * (9 + 2 * Addresses.MAX_LENGTH) + MAX_REMOVED * Short.BYTES;
+    public static final int MAX_LENGTH = 12 + MAX_MEMBERS * (9 + 2 * HostPort.MAX_LENGTH) + MAX_REMOVED * Short.BYTES;
 
     /**
      * One member.
@@ -153,8 +153,8 @@ public record MembersEntry(long clusterIdHigh, List<Member> members, List<Intege
     }
 
     private boolean isValid(final Member member) {
-        return Addresses.isValid(member.peerAddress())
-                && Addresses.isValid(member.clientAddress())
+        return HostPort.isValid(member.peerAddress())
+                && HostPort.isValid(member.clientAddress())
                 && (member.replaces() == 0 || (member.replaces() != member.id() && member(member.replaces()) != null));
     }
 }

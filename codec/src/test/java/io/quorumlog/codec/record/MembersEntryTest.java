@@ -1,12 +1,10 @@
 package io.quorumlog.codec.record;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.MembersEntry.Member;
-import io.quorumlog.codec.text.Addresses;
+import io.quorumlog.codec.text.HostPort;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,7 +49,7 @@ class MembersEntryTest {
 
     @Test
     void largestEntryHasTheMaximumLength() {
-        final String address = "a".repeat(Addresses.MAX_LENGTH - 2) + ":1";
+        final String address = "a".repeat(HostPort.MAX_LENGTH - 2) + ":1";
         final MembersEntry largest = new MembersEntry(
                 0,
                 IntStream.rangeClosed(1, MembersEntry.MAX_MEMBERS)
@@ -61,13 +59,5 @@ class MembersEntryTest {
 
         assertEquals(MembersEntry.MAX_LENGTH, largest.encode().length);
         assertEquals(largest, decode(largest.encode()));
-    }
-
-    @Test
-    void addressesNeedAHostAndAPort() {
-        List.of("a:1", "node-1.example.org.:65535", "10.0.0.255:80", "[::1]:1", "[fe80::1%eth0]:1", "1a_b:1")
-                .forEach(address -> assertTrue(Addresses.isValid(address), address));
-        List.of("", "a", ":1", "a:0", "a:65536", "10.0.0.256:1", "1.2.3:1", "::1:1", "[a]:1", "a b:1", "a,b:1", "a:1:2")
-                .forEach(address -> assertFalse(Addresses.isValid(address), address));
     }
 }

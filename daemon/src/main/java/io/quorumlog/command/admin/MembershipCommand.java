@@ -3,7 +3,7 @@ package io.quorumlog.command.admin;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.codec.text.Addresses;
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.ConnectionHandler;
 import io.quorumlog.membership.ChangeRequest;
@@ -38,14 +38,12 @@ public final class MembershipCommand implements ConnectionHandler {
     private static String address(final ArgumentCursor arguments) {
         final Request request = arguments.request();
         final int at = arguments.skip();
-        final String address = request.argumentLength(at) > Addresses.MAX_LENGTH
-                ? ""
-                : new String(request.argumentBytes(at), StandardCharsets.US_ASCII);
+        final HostPort address = request.argumentLength(at) > HostPort.MAX_LENGTH
+                ? null
+                : HostPort.parse(new String(request.argumentBytes(at), StandardCharsets.US_ASCII));
         arguments.require(
-                Addresses.isValid(address),
-                "ERR '" + request.echo(at) + "' is not a valid address: use host:port, with a name,"
-                        + " an IPv4 address or an IPv6 address in [brackets]");
-        return address;
+                address != null, "ERR '" + request.echo(at) + "' is not a valid address: use " + HostPort.EXPECTED);
+        return String.valueOf(address);
     }
 
     @Override

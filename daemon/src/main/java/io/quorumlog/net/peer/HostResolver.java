@@ -58,17 +58,9 @@ final class HostResolver implements Runnable {
 
     /** Parses an IP literal. Returns null for a host name. */
     static InetAddress literalAddress(final String host) {
-        boolean digitsAndDots = !host.isEmpty();
-        for (int i = 0; i < host.length(); i++) {
-            final char c = host.charAt(i);
-            digitsAndDots &= c == '.' || c >= '0' && c <= '9';
-        }
-        if (!digitsAndDots && host.indexOf(':') < 0) {
-            return null;
-        }
         try {
-            return InetAddress.getByName(host);
-        } catch (UnknownHostException e) {
+            return InetAddress.ofLiteral(host);
+        } catch (IllegalArgumentException notALiteral) {
             return null;
         }
     }

@@ -2,6 +2,7 @@ package io.quorumlog.net.peer;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.log.Retained;
 import io.quorumlog.membership.NodeAddresses;
 import io.quorumlog.membership.PeerDirectory;
@@ -9,7 +10,6 @@ import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.state.ClusterIdentity;
-import io.quorumlog.status.Endpoint;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -214,7 +214,7 @@ final class PeerHandshake {
 
     private Stream<String> hosts(final int member) {
         return replica.directory().admittedAddresses(member).stream()
-                .map(address -> Endpoint.of(address).host());
+                .map(address -> HostPort.of(address).host());
     }
 
     /** Whether this member knows its cluster ID. Once known, the ID never changes. */

@@ -1,5 +1,6 @@
 package io.quorumlog.net.peer;
 
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.LogRateLimiter;
 import io.quorumlog.net.io.NetLimits;
@@ -7,7 +8,6 @@ import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.replica.MemberSettings;
-import io.quorumlog.status.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,8 +96,8 @@ public final class PeerLink {
         }
         targets = addresses.stream()
                 .map(address -> {
-                    final Endpoint endpoint = Endpoint.of(address);
-                    return new Target(address, Integer.parseInt(endpoint.port()), lookups.apply(endpoint.host()));
+                    final HostPort parts = HostPort.of(address);
+                    return new Target(address, parts.port(), lookups.apply(parts.host()));
                 })
                 .toList();
     }

@@ -1,11 +1,15 @@
 package io.quorumlog.node.config;
 
 import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.MemberAddresses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -19,7 +23,8 @@ public final class ClusterSpec implements MemberAddresses {
     /** Member IDs are encoded in 16 bits. */
     static final int MAX_ID = MembersEntry.MAX_ID;
 
-    static final int MAX_PORT = 65_535;
+    private static final String HOST = "(\\[[^\\]]*]|[^:/=\\[\\]]+)";
+    private static final Pattern MEMBER = Pattern.compile("([0-9]+)=" + HOST + "(:[0-9]+)(?:/" + HOST + ")?(:[0-9]+)");
     private static final String FORM =
             "must be id=host:peerPort:clientPort or id=peerHost:peerPort/clientHost:clientPort (an IPv6 host in"
                     + " [brackets])";
@@ -106,11 +111,39 @@ public final class ClusterSpec implements MemberAddresses {
             if (members.size() == MAX_MEMBERS) {
                 throw invalid(source, text, "lists more members than the " + MAX_MEMBERS + " allowed");
             }
-            members.add(new Parser(source, part).member());
+            members.add(parseMember(source, part));
         }
         checkDistinct(source, members);
         members.sort(Comparator.comparingInt(Member::id));
         return new ClusterSpec(members);
+    }
+
+    private static Member parseMember(final String source, final String text) {
+        final Matcher parts = MEMBER.matcher(text);
+        if (!parts.matches()) {
+            throw invalid(source, text, "a member " + FORM);
+        }
+        final long id = WholeNumber.parse(parts.group(1));
+        if (id < 1 || id > MAX_ID) {
+            throw invalid(source, text, "the id is out of range; it must be from 1 to " + MAX_ID);
+        }
+        final String peerHost = parts.group(2);
+        final String clientHost = Objects.requireNonNullElse(parts.group(4), peerHost);
+        return new Member(
+                (int) id,
+                parseAddress(source, text, peerHost + parts.group(3)),
+                parseAddress(source, text, clientHost + parts.group(5)));
+    }
+
+    private static HostPort parseAddress(final String source, final String member, final String text) {
+        final HostPort address = HostPort.parse(text);
+        if (address == null) {
+            throw invalid(
+                    source,
+                    member,
+                    "'" + ConfigException.echo(text) + "' is not a valid address; use " + HostPort.EXPECTED);
+        }
+        return address;
     }
 
     private static void checkDistinct(final String source, final List<Member> members) {
@@ -146,91 +179,5 @@ public final class ClusterSpec implements MemberAddresses {
 
     private static ConfigException invalid(final String source, final String value, final String allowed) {
         return new ConfigException(source + "=" + ConfigException.echo(value), allowed);
-    }
-
-    /** Parses one member from left to right. */
-    private static final class Parser {
-        private final String source;
-        private final String text;
-        private int at;
-
-        Parser(final String source, final String text) {
-            this.source = source;
-            this.text = text;
-        }
-
-        Member member() {
-            final int id = number("the id", MAX_ID);
-            expect('=');
-            final String peerHost = host();
-            expect(':');
-            final int peerPort = number("the peer port", MAX_PORT);
-            final String clientHost;
-            if (at < text.length() && text.charAt(at) == '/') {
-                at++;
-                clientHost = host();
-            } else {
-                clientHost = peerHost;
-            }
-            expect(':');
-            final int clientPort = number("the client port", MAX_PORT);
-            if (at < text.length()) {
-                throw malformed();
-            }
-            return new Member(id, new HostPort(peerHost, peerPort), new HostPort(clientHost, clientPort));
-        }
-
-        private void expect(final char c) {
-            if (at == text.length() || text.charAt(at) != c) {
-                throw malformed();
-            }
-            at++;
-        }
-
-        private String host() {
-            final boolean isBracketed = at < text.length() && text.charAt(at) == '[';
-            final int start = isBracketed ? at + 1 : at;
-            int end = isBracketed ? text.indexOf(']', at) : start;
-            if (isBracketed) {
-                at = end + 1;
-            } else {
-                while (end < text.length() && ":/=[]".indexOf(text.charAt(end)) < 0) {
-                    end++;
-                }
-                at = end;
-            }
-            if (end <= start) {
-                throw malformed();
-            }
-            final String host = text.substring(start, end);
-            if (isBracketed != host.indexOf(':') >= 0 || !HostPort.isHost(host)) {
-                throw invalid(
-                        source,
-                        text,
-                        "'" + ConfigException.echo(host)
-                                + "' is not a valid host; use a name, an IPv4 address or an IPv6 address in"
-                                + " [brackets]");
-            }
-            return host;
-        }
-
-        private int number(final String what, final int max) {
-            final int start = at;
-            while (at < text.length() && WholeNumber.isDigit(text.charAt(at))) {
-                at++;
-            }
-            if (start == at) {
-                throw malformed();
-            }
-            final long number = WholeNumber.parse(text.substring(start, at));
-            if (number < 1 || number > max) {
-                throw invalid(source, text, what + " is out of range; it must be from 1 to " + max);
-            }
-            return (int) number;
-        }
-
-        private ConfigException malformed() {
-            return invalid(source, text, "a member " + FORM);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorumlog.node.config;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.Retained;
 import io.quorumlog.net.io.TlsMode;

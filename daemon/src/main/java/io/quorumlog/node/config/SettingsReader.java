@@ -3,6 +3,7 @@ package io.quorumlog.node.config;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.Retained;
 import io.quorumlog.net.io.TlsMode;
@@ -235,18 +236,19 @@ public final class SettingsReader {
         if (value == null) {
             return self.peer().host();
         }
-        final String host = HostPort.withoutBrackets(value);
-        if (!HostPort.isHost(host)) {
+        final boolean isBareIpv6 = value.contains(":") && !value.startsWith("[");
+        final HostPort address = HostPort.parse((isBareIpv6 ? "[" + value + "]" : value) + ":1");
+        if (address == null) {
             throw invalid(Setting.BIND, "must be a name or an IPv4 or IPv6 address, without a port");
         }
-        return host;
+        return address.host();
     }
 
     private int clientListenPort(final ClusterSpec.Member self) {
         if (values.get(Setting.CLIENT_LISTEN) == null) {
             return self.client().port();
         }
-        final int port = number(Setting.CLIENT_LISTEN, 1, ClusterSpec.MAX_PORT);
+        final int port = number(Setting.CLIENT_LISTEN, 1, HostPort.MAX_PORT);
         if (port == self.peer().port()) {
             throw invalid(Setting.CLIENT_LISTEN, "is this member's peer port; they must differ");
         }
@@ -258,15 +260,13 @@ public final class SettingsReader {
         if (value == null) {
             return null;
         }
-        final int colon = value.lastIndexOf(':');
-        final long port = WholeNumber.parse(value.substring(colon + 1));
-        final String named = colon < 0 ? null : value.substring(0, colon);
-        final String host = colon < 0 ? bind(self) : HostPort.withoutBrackets(named);
-        final boolean isBare = colon >= 0 && host.indexOf(':') >= 0 && host.equals(named);
-        if (port < 1 || port > ClusterSpec.MAX_PORT || isBare || !HostPort.isHost(host)) {
+        final long port = WholeNumber.parse(value);
+        final HostPort address =
+                port >= 1 && port <= HostPort.MAX_PORT ? new HostPort(bind(self), (int) port) : HostPort.parse(value);
+        if (address == null) {
             throw invalid(Setting.HTTP, "must be PORT or HOST:PORT, such as 7500 or 127.0.0.1:7500");
         }
-        return new HostPort(host, (int) port);
+        return address;
     }
 
     private Path file(final Setting setting) {

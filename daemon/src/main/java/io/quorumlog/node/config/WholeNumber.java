@@ -24,7 +24,7 @@ public final class WholeNumber {
         return number < 0 ? NONE : number; // 19 digits reach 10^19 - 1 < 2^64: an overflow shows in the sign
     }
 
-    static boolean isDigit(final char c) {
+    private static boolean isDigit(final char c) {
         return c >= '0' && c <= '9';
     }
 }

@@ -1,7 +1,7 @@
 package io.quorumlog.node.notice;
 
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.node.config.ClusterSpec;
-import io.quorumlog.node.config.HostPort;
 import io.quorumlog.node.config.NodeConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
