@@ -7,7 +7,6 @@ const {JobsError} = require('quorumlog');
 const {RecordingBackend} = require('../src/testing/recording-backend.js');
 const {DueWaits} = require('../src/tracked/due-waits.js');
 const {Waiter} = require('../src/tracked/waiter.js');
-const {Heap} = require('../src/values/heap.js');
 const {LOST_REPLY, record, scripted, until} = require('../test-support/scripted-link.js');
 
 const DONE = record('done', 7, ['job-result', '42']);
@@ -206,16 +205,18 @@ test('a poll takes last polls, then first ones, then the most urgent, and none t
     assert.equal(waits.nextDueAt, 1001);
 });
 
-test('a heap keeps its order through deletions', () => {
-    /** @type {Heap<number>} */
-    const heap = new Heap();
-    const items = Array.from({length: 500}, (_, n) => n);
-    const keyOf = (/** @type {number} */ item) => (item * 37) % 101;
-    items.forEach(item => heap.add(item, keyOf(item)));
-    items.filter(item => item % 3 === 0).forEach(item => heap.delete(item));
-    for (const item of items.filter(each => each % 3 > 0).sort((one, other) => keyOf(one) - keyOf(other))) {
-        assert.equal(heap.first, item);
-        heap.delete(item);
-    }
-    assert.equal(heap.first, undefined);
+test('waits that are due at the same time keep their order through deletions', () => {
+    const store = new RecordingBackend().store('mail');
+    const waits = new DueWaits();
+    const waiters = Array.from({length: 500}, (_, n) =>
+        Object.assign(new Waiter(store, `k${n}`, Infinity), {dueAt: (n * 37) % 101}),
+    );
+    waiters.forEach(waiter => waits.add(waiter));
+    waiters.filter((_, n) => n % 3 === 0).forEach(waiter => waits.delete(waiter));
+    const expected = waiters.filter((_, n) => n % 3 > 0).sort((one, other) => one.dueAt - other.dueAt);
+    assert.deepEqual(
+        waits.take(500, 1000).map(waiter => waiter.reference),
+        expected.map(waiter => waiter.reference),
+    );
+    assert.equal(waits.nextDueAt, Infinity);
 });

@@ -3,26 +3,42 @@
 'use strict';
 
 /** @import {Waiter} from './waiter.js' */
-const {Heap} = require('../values/heap.js');
+const {OrderedMap} = require('@js-sdsl/ordered-map');
+
+/** @typedef {{time: number, order: number}} Key */
+/** @typedef {import('@js-sdsl/ordered-map').OrderedMap<Key, Waiter>} Line */
+
+/** Waits with equal times keep their order. @returns {Line} */
+const newLine = () => new OrderedMap([], (one, other) => one.time - other.time || one.order - other.order);
 
 /** Waits whose pauses are within a factor of two share a line, so only the first of each line is compared. */
 class DueWaits {
-    /** Each is in the order of its waits' next polls. @type {Map<number, Heap<Waiter>>} */
+    /** Each is in the order of its waits' next polls. @type {Map<number, Line>} */
     #lines = new Map();
-    /** @type {Heap<Waiter>} */
-    #byDeadline = new Heap();
+    #byDeadline = newLine();
+    /** @type {Map<Waiter, {line: Line, due: Key, deadline: Key}>} */
+    #places = new Map();
+    #additions = 0;
 
     /** @param {Waiter} waiter */
     add(waiter) {
-        const rank = Math.floor(Math.log2(waiter.pause));
-        this.#lines.getOrInsertComputed(rank, () => new Heap()).add(waiter, waiter.dueAt);
-        this.#byDeadline.add(waiter, waiter.deadline);
+        const line = this.#lines.getOrInsertComputed(Math.floor(Math.log2(waiter.pause)), newLine);
+        this.#additions++;
+        const due = {time: waiter.dueAt, order: this.#additions};
+        const deadline = {time: waiter.deadline, order: this.#additions};
+        line.setElement(due, waiter);
+        this.#byDeadline.setElement(deadline, waiter);
+        this.#places.set(waiter, {line, due, deadline});
     }
 
     /** @param {Waiter} waiter */
     delete(waiter) {
-        this.#lines.forEach(line => line.delete(waiter));
-        this.#byDeadline.delete(waiter);
+        const place = this.#places.get(waiter);
+        if (place) {
+            place.line.eraseElementByKey(place.due);
+            this.#byDeadline.eraseElementByKey(place.deadline);
+            this.#places.delete(waiter);
+        }
     }
 
     get nextDueAt() {
@@ -30,7 +46,7 @@ class DueWaits {
     }
 
     #firsts() {
-        return [...this.#lines.values()].flatMap(line => line.first ?? []);
+        return [...this.#lines.values()].flatMap(line => line.front()?.[1] ?? []);
     }
 
     /**
@@ -56,7 +72,7 @@ class DueWaits {
      * @param {number} now
      */
     #mostUrgent(now) {
-        const closest = this.#byDeadline.first;
+        const closest = this.#byDeadline.front()?.[1];
         if (closest && closest.deadline <= now) {
             return closest;
         }

@@ -13,5 +13,6 @@ else
     cp "$programs"/*.mjs .
     echo '{}' >package.json
     npm pack --offline --ignore-scripts "$libraries/javascript"
-    npm install --offline --ignore-scripts --no-audit ./quorumlog-*.tgz "$tools/node/node_modules/@redis/client"
+    npm install --offline --ignore-scripts --no-audit ./quorumlog-*.tgz "$tools/node/node_modules/@redis/client" \
+        "$1/client/javascript/node_modules/@js-sdsl/ordered-map"
 fi
