@@ -72,6 +72,9 @@
     <agrona.version>2.7.2</agrona.version>
     <tls-channel.version>0.10.1</tls-channel.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-math3.version>3.6.1</commons-math3.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <jffi.version>1.4.7</jffi.version>
@@ -222,6 +225,21 @@
         <groupId>org.agrona</groupId>
         <artifactId>agrona</artifactId>
         <version>${agrona.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-math3</artifactId>
+        <version>${commons-math3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${commons-text.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.marianobarrios</groupId>

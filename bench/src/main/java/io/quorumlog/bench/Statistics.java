@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.apache.commons.math3.distribution.BinomialDistribution;
 import org.jspecify.annotations.NullMarked;
 
 /** The one kind of statistics that all benchmarks print. It assumes no distribution, because stalls cause outliers. */
@@ -35,13 +36,7 @@ public final class Statistics {
 
     /** How many of the lowest values lie below the interval. The number below the true median is binomial. */
     private static int outsideOfInterval(final int count) {
-        double logProbability = -count * Math.log(2);
-        int below = 0;
-        for (double sum = Math.exp(logProbability); sum <= TAIL; sum += Math.exp(logProbability)) {
-            logProbability += Math.log((count - below) / (below + 1.0));
-            below++;
-        }
-        return Math.max(0, below - 1);
+        return Math.max(0, new BinomialDistribution(count, 0.5).inverseCumulativeProbability(TAIL) - 1);
     }
 
     /** Summarizes the ratios between values of the same round. */
