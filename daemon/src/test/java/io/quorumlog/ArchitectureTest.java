@@ -61,7 +61,7 @@ final class ArchitectureTest {
      */
     private static final Map<String, List<String>> ALLOWED = parse("""
             node: auth backup connection log membership net raft replica session state status metrics store stream table tls warmup writer
-            net: auth clock log membership metrics platform raft replica request session state status tls
+            net: auth clock log membership metrics platform raft replica request session state tls
             store: log metrics platform raft state
             clock: membership replica
             warmup: auth connection log membership raft replica request session state status table
