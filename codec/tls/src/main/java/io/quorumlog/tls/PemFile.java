@@ -2,7 +2,6 @@ package io.quorumlog.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -20,6 +19,8 @@ import java.util.regex.Pattern;
 
 /**
  * The content of one certificate or key file, in PEM or DER. Text around PEM blocks is ignored, as in OpenSSL.
+ *
+ * <p>No library parses the files, because the PEM library that would fit reads no key in DER.
  *
  * @param setting which setting names the file, for messages
  */
@@ -154,11 +155,9 @@ record PemFile(String setting, Path path, byte[] content) {
         }
     }
 
+    /** PEM is ASCII, from which UTF-16 differs only by zero bytes. A byte-order mark lies outside the blocks. */
     private String text() {
-        final boolean isLittleEndian = startsWith(0xFF, 0xFE);
-        final Charset charset =
-                isLittleEndian || startsWith(0xFE, 0xFF) ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
-        return new String(content, charset);
+        return new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
     }
 
     private boolean startsWith(final int first, final int second) {

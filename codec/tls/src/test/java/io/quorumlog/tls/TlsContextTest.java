@@ -94,7 +94,7 @@ final class TlsContextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "ISO-8859-1"})
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "ISO-8859-1"})
     void filesAsPeopleSaveThemAreRead(final String charset) throws IOException {
         final Path cert = saved(own.cert(), "windows.crt", Charset.forName(charset));
         final Path key = saved(own.key(), "windows.key", Charset.forName(charset));

@@ -17,6 +17,8 @@ import java.util.Locale;
 /**
  * Five cron fields and a time zone. A time that daylight saving skips runs at the end of the gap, and one that it repeats runs the
  * first time. A rule for all 24 hours runs whenever the clock shows its minute.
+ *
+ * <p>No library evaluates the rules, because cron-utils skips runs at daylight saving changes.
  */
 final class CronRule implements Recurrence {
     /** The bit of L among the days of the month. */
