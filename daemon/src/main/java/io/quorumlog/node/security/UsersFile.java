@@ -4,14 +4,13 @@ import io.quorumlog.auth.Users;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.command.StreamRule;
+import io.quorumlog.codec.text.SavedText;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.Setting;
 import io.quorumlog.store.os.IoErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ final class UsersFile {
 
     private static final String WHAT_TO_DO =
             "; use the output of: printf %s \"$password\" | sha256sum; or the word " + CERTIFICATE;
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final String NOT_TEXT = "is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8";
     private static final Pattern SPACES = Pattern.compile("[\\p{Zs}\t]+");
     /**
      * A quoted name that contains a space, as in a personal certificate. Quotes around any other name are part of it.
@@ -93,9 +92,7 @@ final class UsersFile {
             throw new ConfigException(
                     name(path), "is too large for a users file: it has more than " + MAX_BYTES + " bytes");
         }
-        final String text = text(bytes);
-        for (final String each :
-                text.substring(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0).split("\r\n|\n|\r", -1)) {
+        for (final String each : text(bytes).split("\r\n|\n|\r", -1)) {
             line++;
             parseLine(each);
         }
@@ -103,20 +100,17 @@ final class UsersFile {
     }
 
     private String text(final byte[] bytes) {
-        for (final byte b : bytes) {
-            if (b == 0) {
-                throw new ConfigException(
-                        name(path), "is binary or UTF-16, which some Windows tools write; save it as UTF-8");
-            }
-        }
+        final String text;
         try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (final CharacterCodingException e) {
-            throw new ConfigException(name(path), "is not valid UTF-8; save it as UTF-8");
+            final SavedText saved = SavedText.of(bytes);
+            text = saved.charset().newDecoder().decode(ByteBuffer.wrap(saved.bytes())).toString();
+        } catch (final IOException malformed) {
+            throw new ConfigException(name(path), NOT_TEXT);
         }
+        if (text.contains("\0")) {
+            throw new ConfigException(name(path), NOT_TEXT);
+        }
+        return text;
     }
 
     private void parseLine(final String text) {

@@ -1,6 +1,7 @@
 package io.quorumlog.node.security;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -156,11 +157,22 @@ final class UsersFileTest {
     }
 
     @Test
-    void fileThatIsNoTextInUtf8IsNamedWithWhatItIs() throws IOException {
-        assertEquals(
-                ": is binary or UTF-16, which some Windows tools write; save it as UTF-8",
-                refusal("\ufeffapp read " + ONE, UTF_16LE));
-        assertEquals(": is not valid UTF-8; save it as UTF-8", refusal("j\u00f6rg read " + ONE, ISO_8859_1));
+    void utf16IsReadByItsByteOrderMark() throws IOException {
+        for (final Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+            final Path file = directory.resolve("users");
+            Files.writeString(file, "\ufeffj\u00f6rg read " + ONE + "\r\n", charset);
+
+            assertEquals(
+                    users(new Users.User("j\u00f6rg", Permission.READ, List.of(ONE), false)), UsersFile.read(file));
+        }
+    }
+
+    @Test
+    void fileThatIsNoTextIsNamedWithWhatItIs() throws IOException {
+        final String notText = ": is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8";
+        assertEquals(notText, refusal("app read " + ONE, UTF_16LE));
+        assertEquals(notText, refusal("\u00ff\u00fea\0b", ISO_8859_1));
+        assertEquals(notText, refusal("j\u00f6rg read " + ONE, ISO_8859_1));
         assertEquals(
                 ": is too large for a users file: it has more than 8388608 bytes",
                 refusal("#".repeat(8 << 20) + "\n", UTF_8));

@@ -1,13 +1,19 @@
 package io.quorumlog.client.cli.text;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Lines as bytes, ended by LF or CR LF; the last one may lack its ending. Bounded by what an entry may hold. A
- * byte-order mark in front of the first line is skipped.
+ * byte-order mark is skipped before the first line, and before the payload in that line.
  */
 public final class LineInput {
     /** Stands for a line that is too long, which has been skipped. */
@@ -15,9 +21,11 @@ public final class LineInput {
 
     public static final int MAX_LINE_BYTES = QuorumLogClient.MAX_PAYLOAD_BYTES + 64 * 1024;
 
-    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+    /** What {@code sed} puts before each line of a file, to make a payload or a last value of it. */
+    private static final Pattern COMMAND = Pattern.compile("(?is)append |.*? -- ");
 
-    private static final byte[] APPEND = {'a', 'p', 'p', 'e', 'n', 'd', ' '};
+    private static final String IS_UTF_16 = "it is UTF-16, as written by PowerShell's >; save it as UTF-8, in PowerShell with"
+            + " | Out-File -Encoding utf8 FILE";
 
     private final InputStream in;
     private final byte[] chunk = new byte[64 * 1024];
@@ -25,7 +33,6 @@ public final class LineInput {
     private int end;
     private byte[] line = new byte[256];
     private int length;
-    private boolean hasBegun;
     private boolean hasEnded; // a line, with LF
     private byte lastByte; // of the first line, as far as it was looked at
     private boolean isParted; // by a CR within the first line
@@ -41,10 +48,12 @@ public final class LineInput {
      *     that.
      */
     public byte[] next() throws IOException {
-        if (!hasBegun) {
-            hasBegun = true;
-            checkBeginning();
-        }
+        boolean isFirst = !hasEnded;
+        byte[] read = readLine();
+        return isFirst && read != null && read != TOO_LONG ? withoutMarks(read) : read;
+    }
+
+    private byte[] readLine() throws IOException {
         length = 0;
         boolean tooLong = false;
         boolean any = false;
@@ -74,63 +83,32 @@ public final class LineInput {
             }
             next = Math.min(lf + 1, end);
             if (lf < end) {
-                boolean isFirst = !hasEnded;
                 hasEnded = true;
-                return isFirst ? withoutMark(result(tooLong)) : result(tooLong);
+                return result(tooLong);
             }
         }
     }
 
-    /**
-     * Skips the byte-order mark that programs on Windows put in front of a text, and refuses UTF-16, in which some
-     * write all of it.
-     */
-    private void checkBeginning() throws IOException {
-        while (end < BYTE_ORDER_MARK.length) {
-            int count = in.read(chunk, end, chunk.length - end);
-            if (count < 0) {
-                break;
-            }
-            end += count;
-            if (chunk[0] != BYTE_ORDER_MARK[0] && end > 1) {
-                break;
-            }
+    private static byte[] withoutMarks(byte[] first) throws IOException {
+        String text = withoutMark(new String(first, ISO_8859_1));
+        // No command has a zero byte at its start, but UTF-16 without a mark does.
+        if (text.startsWith("\0") || text.startsWith("\0", 1)) {
+            throw new IOException(IS_UTF_16);
         }
-        boolean isUtf16 = end > 1
-                && (chunk[0] == 0
-                        || chunk[1] == 0
-                        || chunk[0] == (byte) 0xFF && chunk[1] == (byte) 0xFE
-                        || chunk[0] == (byte) 0xFE && chunk[1] == (byte) 0xFF);
-        if (isUtf16) {
-            throw utf16();
+        Matcher command = COMMAND.matcher(text);
+        if (command.lookingAt()) {
+            text = command.group() + withoutMark(text.substring(command.end()));
         }
-        if (end >= BYTE_ORDER_MARK.length && Arrays.equals(chunk, 0, 3, BYTE_ORDER_MARK, 0, 3)) {
-            next = BYTE_ORDER_MARK.length;
-        }
+        return text.getBytes(ISO_8859_1);
     }
 
-    private static IOException utf16() {
-        return new IOException("it is UTF-16, as written by PowerShell's >; save it as UTF-8, in PowerShell with"
-                + " | Out-File -Encoding utf8 FILE");
-    }
-
-    /** Treats a mark likewise that stands behind the first command: {@code sed 's/^/append /'} has put that in front. */
-    private byte[] withoutMark(byte[] first) throws IOException {
-        int at = APPEND.length;
-        if (first.length < at + 2 || !Arrays.equals(first, 0, at, APPEND, 0, at)) {
-            return first;
+    /** Each character stands for one byte, because a payload need not be text. */
+    private static String withoutMark(String bytes) throws IOException {
+        SavedText saved = SavedText.of(bytes.getBytes(ISO_8859_1));
+        if (!saved.charset().equals(UTF_8)) {
+            throw new IOException(IS_UTF_16);
         }
-        int mark = (first[at] & 0xFF) << 8 | first[at + 1] & 0xFF;
-        if (mark == 0xFFFE || mark == 0xFEFF) {
-            throw utf16();
-        }
-        int behind = at + BYTE_ORDER_MARK.length;
-        if (first.length < behind || !Arrays.equals(first, at, behind, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length)) {
-            return first;
-        }
-        byte[] line = Arrays.copyOf(first, first.length - BYTE_ORDER_MARK.length);
-        System.arraycopy(first, behind, line, at, first.length - behind);
-        return line;
+        return new String(saved.bytes(), ISO_8859_1);
     }
 
     private void take(int lf) {
