@@ -7,6 +7,8 @@ import java.util.Locale;
 /**
  * Where a node listens for clients: a name or an address, and a port. Printed as it is parsed, IPv6 in brackets, so
  * that every address in a reply can be given to {@code --servers}.
+ *
+ * <p>It does not use the nodes' parser, because this library needs only the JDK.
  */
 public record ServerAddress(String host, int port) {
     private static final int MAX_PORT = 65535;

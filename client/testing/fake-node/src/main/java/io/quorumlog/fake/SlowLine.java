@@ -1,5 +1,6 @@
 package io.quorumlog.fake;
 
+import io.quorumlog.codec.text.HostPort;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,9 +51,9 @@ public final class SlowLine implements AutoCloseable {
 
     /** @param address where the server listens, {@code host:port} */
     public SlowLine(String address, int bytesPerS) throws IOException {
-        int colon = address.lastIndexOf(':');
-        this.host = address.substring(0, colon);
-        this.port = Integer.parseInt(address.substring(colon + 1));
+        HostPort target = HostPort.of(address);
+        this.host = target.host();
+        this.port = target.port();
         this.there = new Direction(bytesPerS);
         this.back = new Direction(bytesPerS);
         this.server = new ServerSocket();
