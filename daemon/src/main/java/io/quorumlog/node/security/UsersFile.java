@@ -103,7 +103,10 @@ final class UsersFile {
         final String text;
         try {
             final SavedText saved = SavedText.of(bytes);
-            text = saved.charset().newDecoder().decode(ByteBuffer.wrap(saved.bytes())).toString();
+            text = saved.charset()
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(saved.bytes()))
+                    .toString();
         } catch (final IOException malformed) {
             throw new ConfigException(name(path), NOT_TEXT);
         }

@@ -24,8 +24,9 @@ public final class LineInput {
     /** What {@code sed} puts before each line of a file, to make a payload or a last value of it. */
     private static final Pattern COMMAND = Pattern.compile("(?is)append |.*? -- ");
 
-    private static final String IS_UTF_16 = "it is UTF-16, as written by PowerShell's >; save it as UTF-8, in PowerShell with"
-            + " | Out-File -Encoding utf8 FILE";
+    private static final String IS_UTF_16 =
+            "it is UTF-16, as written by PowerShell's >; save it as UTF-8, in PowerShell with"
+                    + " | Out-File -Encoding utf8 FILE";
 
     private final InputStream in;
     private final byte[] chunk = new byte[64 * 1024];
