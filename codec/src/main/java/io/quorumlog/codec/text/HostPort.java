@@ -1,8 +1,8 @@
 package io.quorumlog.codec.text;
 
-import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +33,7 @@ public record HostPort(String host, int port) {
             Pattern.compile("(?:(" + IPV4 + "|" + NAME + ")|\\[(" + IPV6 + ")]):0*([1-9]\\d{0,4})");
 
     private static final Pattern DNS_LENGTHS = Pattern.compile("(?=.{1,253}$)[^.]{1,63}(?:\\.[^.]{1,63})*");
+    private static final String GROUPS = "(?:\\p{XDigit}{1,4}(?::\\p{XDigit}{1,4})*)";
     private static final int MAX_ZONE_LENGTH = 63;
 
     /** Parses an address that a user gives. Returns null if it is invalid, or if no machine can have its host. */
@@ -69,14 +70,17 @@ public record HostPort(String host, int port) {
         if (!host.contains(":")) {
             return DNS_LENGTHS.matcher(withoutLastDot()).matches();
         }
-        // The zone may name an interface of another machine, which the JDK would refuse.
         final String[] addressAndZone = host.split("%", 2);
-        try {
-            InetAddress.ofLiteral(addressAndZone[0]);
-        } catch (final IllegalArgumentException notAnAddress) {
-            return false;
-        }
-        return addressAndZone.length == 1 || addressAndZone[1].length() <= MAX_ZONE_LENGTH;
+        return isIpv6(addressAndZone[0])
+                && (addressAndZone.length == 1 || addressAndZone[1].length() <= MAX_ZONE_LENGTH);
+    }
+
+    /** It has eight groups, or fewer around one {@code ::}. The JDK's parser is in {@code java.net}, which no codec uses. */
+    private static boolean isIpv6(final String address) {
+        final String groups = address.replaceFirst("(?<=:)" + IPV4 + "$", "0:0");
+        final long count =
+                Stream.of(groups.split(":", -1)).filter(group -> !group.isEmpty()).count();
+        return count == 8 ? groups.matches(GROUPS) : count < 8 && groups.matches(GROUPS + "?::" + GROUPS + "?");
     }
 
     /** Whether a valid host is an IP address rather than a name. */

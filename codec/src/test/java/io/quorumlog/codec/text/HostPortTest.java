@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.Inet6Address;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,28 @@ final class HostPortTest {
         assertNull(HostPort.parse(text));
         assertTrue(HostPort.isValid(text));
         assertEquals(text, HostPort.of(text).toString());
+    }
+
+    @Test
+    void ipv6AddressesAreThoseOfTheJdk() {
+        final List<String> halves = List.of(
+                "", "1", "aB", "fffff", "1:2:3", "1:2:3:4", "1:2:3:4:5:6", "1:2:3:4:5:6:7", "1::2", "1.2.3.4", "1.2.3");
+        for (final String first : halves) {
+            for (final String second : halves) {
+                for (final String colons : List.of(":", "::", ":::")) {
+                    final String host = first + colons + second;
+                    assertEquals(isLiteral(host), HostPort.parse("[" + host + "]:1") != null, host);
+                }
+            }
+        }
+    }
+
+    private static boolean isLiteral(final String host) {
+        try {
+            return Inet6Address.ofLiteral(host) != null;
+        } catch (final IllegalArgumentException refused) {
+            return false;
+        }
     }
 
     @Test
