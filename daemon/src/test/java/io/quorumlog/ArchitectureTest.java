@@ -60,7 +60,7 @@ final class ArchitectureTest {
      * of their own.
      */
     private static final Map<String, List<String>> ALLOWED = parse("""
-            node: auth backup connection log membership net raft replica session state status metrics store stream table tls warmup writer
+            node: auth backup connection encoding log membership net raft replica session state status metrics store stream table tls warmup writer
             net: auth clock log membership metrics platform raft replica request session state tls
             store: log metrics platform raft state
             clock: membership replica
@@ -88,6 +88,7 @@ final class ArchitectureTest {
             status:
             platform:
             backup:
+            encoding:
             tls:
             codec:
             """);

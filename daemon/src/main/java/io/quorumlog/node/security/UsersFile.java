@@ -4,7 +4,7 @@ import io.quorumlog.auth.Users;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.command.StreamRight;
 import io.quorumlog.codec.command.StreamRule;
-import io.quorumlog.codec.text.SavedText;
+import io.quorumlog.encoding.SavedText;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.Setting;
 import io.quorumlog.store.os.IoErrors;

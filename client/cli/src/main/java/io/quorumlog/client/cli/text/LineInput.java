@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.codec.text.SavedText;
+import io.quorumlog.encoding.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;

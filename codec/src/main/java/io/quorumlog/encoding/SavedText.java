@@ -1,4 +1,4 @@
-package io.quorumlog.codec.text;
+package io.quorumlog.encoding;
 
 import java.io.IOException;
 import java.nio.charset.Charset;

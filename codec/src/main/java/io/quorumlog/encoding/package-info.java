@@ -1,0 +1,2 @@
+/** The character encodings of the texts that users save. */
+package io.quorumlog.encoding;
