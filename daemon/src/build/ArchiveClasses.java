@@ -118,7 +118,7 @@ final class ArchiveClasses {
         }
     }
 
-    /** Ours, and what a lone node does not meet: peers that refuse or reset a connection. */
+    /** Ours, and what the short run does not meet: standard input, and peers that refuse or reset a connection. */
     private static void addOwn(final Path jar, final Path classes) throws IOException {
         final Set<String> names = new TreeSet<>(List.of(
                 "java/net/ConnectException",
@@ -128,7 +128,7 @@ final class ArchiveClasses {
         try (JarFile file = new JarFile(jar.toFile())) {
             file.stream()
                     .map(JarEntry::getName)
-                    .filter(name -> name.startsWith("io/quorumlog/") && name.endsWith(".class"))
+                    .filter(name -> name.matches("(io/quorumlog|org/apache/commons/io)/.*\\.class"))
                     .filter(name -> !name.endsWith("/package-info.class"))
                     .map(name -> name.substring(0, name.length() - ".class".length()))
                     .forEach(names::add);
