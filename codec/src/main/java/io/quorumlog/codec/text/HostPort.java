@@ -78,8 +78,9 @@ public record HostPort(String host, int port) {
     /** It has eight groups, or fewer around one {@code ::}. The JDK's parser is in {@code java.net}, which no codec uses. */
     private static boolean isIpv6(final String address) {
         final String groups = address.replaceFirst("(?<=:)" + IPV4 + "$", "0:0");
-        final long count =
-                Stream.of(groups.split(":", -1)).filter(group -> !group.isEmpty()).count();
+        final long count = Stream.of(groups.split(":", -1))
+                .filter(group -> !group.isEmpty())
+                .count();
         return count == 8 ? groups.matches(GROUPS) : count < 8 && groups.matches(GROUPS + "?::" + GROUPS + "?");
     }
 
