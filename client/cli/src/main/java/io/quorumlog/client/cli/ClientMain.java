@@ -9,6 +9,7 @@ import io.quorumlog.client.cli.admin.UserCommand;
 import io.quorumlog.client.cli.admin.WebCommand;
 import io.quorumlog.client.cli.election.ElectedProgram;
 import io.quorumlog.client.cli.outbox.OutboxCommand;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.JsonMessages;
@@ -96,8 +97,7 @@ public final class ClientMain {
             if (!words.isEmpty() && Words.command(words).equals(UserCommand.NAME)) {
                 throw new Options.Ends(UserCommand.run(Words.texts(words.subList(1, words.size())), errors), 0);
             }
-            WebCommand web =
-                    isWeb(words) ? WebCommand.parse(Words.texts(words.subList(1, words.size())), environment) : null;
+            WebCommand web = isWeb(words) ? WebCommand.parse(Arguments.parse(words), environment) : null;
             if (options.writer() != null && (!words.isEmpty() || isTerminal)) {
                 throw Options.wrong("--writer needs commands from a file or a pipe on standard input");
             }
@@ -118,6 +118,9 @@ public final class ClientMain {
             }
         } catch (Options.Ends e) {
             return end(e, output);
+        } catch (CommandFailure e) {
+            errors.line(e.getMessage());
+            return CommandFailure.status(e);
         } catch (Output.ClosedException e) {
             return unwritten(e);
         }
@@ -125,20 +128,14 @@ public final class ClientMain {
 
     private int run(QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
             throws Options.Ends {
-        Session session = new Session(
-                client,
-                options,
-                errors,
-                new Session.Commands(
-                        CliCommands.NAMES, name -> CliCommands.of(name).options()));
+        Session session = new Session(client, options, errors);
         if (isTerminal) {
             session.confirmBy(Confirmation.atTerminal(in, output));
         }
         if (words.isEmpty() && isTerminal) {
             return new Prompt(session, options, output).run() ? 0 : FAILED;
         }
-        final boolean hasHeaders =
-                isTerminal && CliCommands.of(Words.command(words)).isTable();
+        final boolean hasHeaders = isTerminal && CliCommands.printsTable(Words.command(words));
         ReplyPrinter printer = new ReplyPrinter(output, hasHeaders, options.format());
         if (words.isEmpty()) {
             return new Filter(client, session, !options.retryUncertain(), printer, errors).run(in);
@@ -154,14 +151,12 @@ public final class ClientMain {
             } else if (Words.command(words).equals(OutboxCommand.NAME)) {
                 final QuorumLogClient.Builder cluster = builder(options.servers(), options, access);
                 return new OutboxCommand(cluster, options, environment, output, errors, session.confirmation())
-                        .run(Words.texts(words));
+                        .run(words);
             } else if (ElectedProgram.isCommand(words)) {
                 return ElectedProgram.run(client, words, errors);
             } else if (DataCommands.NAMES.contains(Words.command(words))) {
                 new DataCommands(client, options, access.access(), environment, output, errors, session.confirmation())
-                        .run(
-                                Words.texts(words),
-                                CliCommands.of(Words.command(words)).options());
+                        .run(words);
             } else {
                 new CommandRunner(session).run(words, printer, () -> false);
             }
@@ -277,9 +272,7 @@ public final class ClientMain {
         if (marker >= 0) {
             return joined(words, marker, marker + 1);
         }
-        int rest = words.isEmpty()
-                ? Integer.MAX_VALUE
-                : CliCommands.of(Words.command(words)).restOfLine();
+        int rest = words.isEmpty() ? Integer.MAX_VALUE : CliCommands.restOfLine(Words.command(words));
         return words.size() <= rest + 1L ? words : joined(words, rest, rest);
     }
 

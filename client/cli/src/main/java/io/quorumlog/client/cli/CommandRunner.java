@@ -40,7 +40,7 @@ final class CommandRunner {
             final List<byte[]> words = DurationArguments.asNumbers(typed);
             Transaction open = session.transaction();
             if (open == null) {
-                CliCommands.of(command(words)).run(session, words, printer);
+                CliCommands.run(session, words, printer);
             } else {
                 runInBatch(open, words, printer);
             }

@@ -1,28 +1,25 @@
 package io.quorumlog.client.cli;
 
-import io.quorumlog.client.cli.admin.WebCommand;
+import io.quorumlog.client.cli.text.HelpText;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
-/** What a shell needs to complete the client's options and commands. */
+/** What a shell needs to complete the client's options, commands and subcommands. */
 final class Completion {
 
     private Completion() {}
 
-    /** @param options the client's, without commands: those are given to picocli for this only. */
+    /** @param options the client's, without commands: those are all given to picocli for this only. */
     static String script(CommandSpec options) {
         String name = options.name().substring(options.name().indexOf('/') + 1);
-        CommandLine client = new CommandLine(options.name(name));
-        for (String command : CliCommands.NAMES) {
-            CommandSpec spec = CommandSpec.create();
-            CliCommands.of(command)
-                    .options()
-                    .forEach(option -> spec.addOption(OptionSpec.builder(option).build()));
-            client.addSubcommand(command, spec);
-        }
-        client.addSubcommand(WebCommand.NAME, WebCommand.spec());
-        return AutoComplete.bash(name, client);
+        HelpText.commands().forEach(command -> add(options, command));
+        return AutoComplete.bash(name, new CommandLine(options.name(name)));
+    }
+
+    private static void add(CommandSpec parent, HelpText.Topic topic) {
+        CommandSpec spec = topic.spec("");
+        topic.subcommands().forEach(subcommand -> add(spec, subcommand));
+        parent.addSubcommand(topic.name().substring(topic.name().indexOf(' ') + 1), spec);
     }
 }

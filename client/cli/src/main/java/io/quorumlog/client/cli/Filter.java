@@ -347,9 +347,8 @@ final class Filter {
         for (int i = 0; i < request.argumentCount(); i++) {
             words.add(request.argumentBytes(i));
         }
-        boolean isForStreams = !words.isEmpty()
-                && (request.isAsInRedis()
-                        || CliCommands.of(Words.command(words)).isQuotedAsStreams());
+        boolean isForStreams =
+                !words.isEmpty() && (request.isAsInRedis() || CliCommands.isQuotedAsStreams(Words.command(words)));
         return isForStreams ? StreamWrites.words(line, isEscaped) : words;
     }
 }

@@ -1,6 +1,6 @@
 package io.quorumlog.client.cli;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.stream.StreamDispatch;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -13,9 +13,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** Refuses a command in which an option would become the name of a stream or of a field. */
+/**
+ * Refuses a command for the nodes in which an option would become the name of a stream or of a field. Picocli can't do
+ * that, because the same word may be a value at another position.
+ */
 @NullMarked
 final class MisplacedOptions {
+    /** The list is fixed, so that a command's new option never makes xadd refuse a field that a script uses. */
+    private static final String REFUSED_FIELDS =
+            "--(since|last|state|skip-trimmed|all-groups|to|group|no-wait|full|stale"
+                    + "|verify|match|prefix|finish|trust-source|skip-existing|tracked|yes)";
+
     private MisplacedOptions() {}
 
     /**
@@ -24,37 +32,29 @@ final class MisplacedOptions {
      * @throws CommandFailure with the exit status 2.
      */
     static void check(final List<byte[]> words) {
-        if (words.stream().noneMatch(NamedOptions::looksLikeOption)) {
+        if (words.stream().noneMatch(Words::looksLikeOption)) {
             return;
         }
         final List<Integer> keywords = Keywords.positions(words);
         for (final int position : streams(words, keywords)) {
-            if (position < words.size() && NamedOptions.looksLikeOption(words.get(position))) {
-                throw NamedOptions.refusal(words, position, "stream");
+            if (position < words.size() && Words.looksLikeOption(words.get(position))) {
+                throw Options.refusal(words, position, "stream");
             }
         }
         if (Words.command(words).equals(StreamWrites.XADD) && !keywords.isEmpty()) {
             final int id = keywords.get(keywords.size() - 1);
             for (int position = id; position < words.size(); position += position == id ? 1 : 2) {
-                if (NamedOptions.looksLikeOption(words.get(position))
-                        && CliCommands.isOption(Words.text(words.get(position)))) {
-                    throw NamedOptions.refusal(words, position, "field");
+                final String field = Words.text(words.get(position));
+                if (Options.isOption(field) || field.matches(REFUSED_FIELDS)) {
+                    throw Options.refusal(words, position, "field");
                 }
             }
         }
     }
 
     private static List<Integer> streams(final List<byte[]> words, final List<Integer> keywords) {
-        final CliCommand row = CliCommands.of(Words.command(words));
-        if (row.name().matches("requeue|queue")) {
-            return List.of(); // They use NamedOptions.
-        }
-        if (row.isQuotedAsStreams()) {
-            // These commands of the client know their own options, which some take in the place of the stream.
-            final boolean isOwn = row.options().contains(Keywords.at(words, 1));
-            return List.of(isOwn && words.size() == 2 ? 2 : 1);
-        }
-        final Command known = StreamDispatch.onNodes(row.name());
+        final String name = Words.command(words);
+        final Command known = StreamDispatch.onNodes(name);
         final List<Integer> positions = new ArrayList<>();
         switch (known == null ? StreamNames.NONE : known.streamNames()) {
             case FIRST -> positions.add(1);
@@ -62,7 +62,7 @@ final class MisplacedOptions {
             case ALL -> IntStream.range(1, words.size()).forEach(positions::add);
             case NONE, ANY_STREAM, AFTER_STREAMS -> {}
         }
-        for (final int position : row.name().equals(StreamWrites.XADD) ? List.<Integer>of() : keywords) {
+        for (final int position : name.equals(StreamWrites.XADD) ? List.<Integer>of() : keywords) {
             switch (Keywords.at(words, position)) {
                 case "deadletter" -> positions.add(position + 1);
                 case "schedule" -> positions.add(position + 2);

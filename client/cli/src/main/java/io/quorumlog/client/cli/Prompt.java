@@ -5,6 +5,7 @@ import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
+import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.cli.text.Output;
 import io.quorumlog.client.cli.text.PayloadText;
 import io.quorumlog.client.cli.text.ReplyPrinter;
@@ -130,7 +131,7 @@ final class Prompt {
                 })
                 .completer((reader, line, candidates) -> {
                     if (line.wordIndex() == 0) {
-                        CliCommands.NAMES.forEach(command -> candidates.add(new Candidate(command)));
+                        HelpText.names().forEach(command -> candidates.add(new Candidate(command)));
                     }
                 })
                 .variable(LineReader.LINE_OFFSET, 1)
@@ -258,7 +259,7 @@ final class Prompt {
         boolean areCommands = mayBeSeveral
                 && lines.stream()
                         .map(line -> line.strip().split("[ \t]", 2)[0].toLowerCase(Locale.ROOT))
-                        .allMatch(CliCommands.NAMES::contains);
+                        .allMatch(HelpText.names()::contains);
         return areCommands ? lines : List.of(typed.endsWith("\n") ? typed.substring(0, typed.length() - 1) : typed);
     }
 

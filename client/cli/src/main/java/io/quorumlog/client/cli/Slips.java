@@ -2,7 +2,6 @@ package io.quorumlog.client.cli;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
-import io.quorumlog.client.cli.session.NamedOptions;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.StreamWrites;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -50,12 +49,12 @@ final class Slips {
     void checkFields(final List<byte[]> typed) {
         if (hasWarnedOfField
                 || !Words.command(typed).equals(StreamWrites.XADD)
-                || typed.stream().noneMatch(NamedOptions::looksLikeOption)) {
+                || typed.stream().noneMatch(Words::looksLikeOption)) {
             return;
         }
         final int id = Keywords.positions(typed).stream().reduce(typed.size(), (first, later) -> later);
         for (int field = id + 1; field < typed.size() - 1 && !hasWarnedOfField; field += 2) {
-            if (NamedOptions.looksLikeOption(typed.get(field))) {
+            if (Words.looksLikeOption(typed.get(field))) {
                 hasWarnedOfField = true;
                 warn("xadd has no option " + escaped(typed.get(field))
                         + ", and stores a field with this name; to delay a job, see help queue create");

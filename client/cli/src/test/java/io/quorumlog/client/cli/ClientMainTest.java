@@ -608,7 +608,8 @@ class ClientMainTest {
 
     @Test
     void skipTrimmedIsNoNameOfAFile() {
-        assertFails(command("tail", "--state", "--skip-trimmed"), "--state needs a file name: tail --state FILE");
+        assertEquals(2, command("tail", "--state", "--skip-trimmed"));
+        assertTrue(errors().contains("Expected parameter for option '--state'"), errors());
     }
 
     @Test

@@ -211,11 +211,14 @@ class ClientProcessIT {
         String complete = "client --completion > completion; cat > try <<'EOF'\n"
                 + ". ./completion\ncompopt() { :; }\n"
                 + "try() { COMP_WORDS=(\"$@\"); COMP_CWORD=$(($# - 1)); COMPREPLY=(); _complete_client; echo \"${COMPREPLY[*]}\"; }\n"
-                + "try scripts/client app; try scripts/client --es; try scripts/client read --\nEOF\n";
+                + "try scripts/client app; try scripts/client --es; try scripts/client read --\n"
+                + "try scripts/client queue pu; try scripts/client queue purge --\nEOF\n";
 
         Result result = shell("cd '" + directory + "'; " + complete + "bash try");
 
-        assertEquals(new Result(0, "append appendif\n--escaped\n--since --last --raw --json\n", ""), result);
+        assertEquals(
+                new Result(0, "append appendif\n--escaped\n--raw --json --since --last\npurge\n--yes --group\n", ""),
+                result);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.internal.ServerUrls;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.StreamNames;
@@ -57,7 +58,7 @@ class FirstUseTest {
         final Stream<String> ofStreams = Arrays.stream(Command.values())
                 .filter(command -> command.streamNames() != StreamNames.NONE && command != Command.WATCH)
                 .map(Command::lowerCaseName);
-        Stream.concat(ofStreams, CliCommands.NAMES.stream()).forEach(name -> {
+        Stream.concat(ofStreams, HelpText.names().stream()).forEach(name -> {
             assertTrue(run(0, "help " + name).matches("(?s)" + name + "\\b.*\nExample:\n  " + name + "\\b.*"), name);
             assertTrue(run(0, "--help").matches("(?s).* " + name + "\\b.*"), name);
         });

@@ -3,16 +3,16 @@ package io.quorumlog.client.cli.admin;
 import static io.quorumlog.client.cli.text.Words.checkCount;
 import static io.quorumlog.client.cli.text.Words.checkedNumber;
 import static io.quorumlog.client.cli.text.Words.command;
-import static io.quorumlog.client.cli.text.Words.format;
 import static io.quorumlog.client.cli.text.Words.texts;
-import static io.quorumlog.client.cli.text.Words.withoutFormat;
 
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.IdempotentChange;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
+import io.quorumlog.client.cli.text.HelpText;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.text.Spelling;
@@ -49,10 +49,9 @@ public final class ClusterCommands {
     private ClusterCommands() {}
 
     public static void status(Session session, List<byte[]> words, ReplyPrinter printer) {
-        ReplyPrinter wanted = printer.as(format(words, 1));
-        if (wanted.isJson()) {
-            checkCount(words, withoutFormat(words, 1).size() == 1);
-            wanted.status(session.client().status());
+        if (printer.isJson()) {
+            checkCount(words, words.size() == 1);
+            printer.status(session.client().status());
         } else {
             sendAsTyped(session, words, printer);
         }
@@ -97,9 +96,10 @@ public final class ClusterCommands {
         printer.reply(sent(session, words, IdempotentChange::send));
     }
 
-    public static void changeMembers(Session session, List<byte[]> words, ReplyPrinter printer) {
+    public static void changeMembers(Session session, Arguments arguments, ReplyPrinter printer) {
+        List<byte[]> words = arguments.words();
         new MembershipCommand(session.client(), printer, session.errors())
-                .run(command(words), texts(words.subList(1, words.size())));
+                .run(command(words), texts(words.subList(1, words.size())), !arguments.has("--no-wait"));
     }
 
     /** Runs a command that may end uncertain, and appends nothing. */
@@ -135,13 +135,9 @@ public final class ClusterCommands {
         }
         if (reply instanceof Reply.Failure failure) {
             boolean misspelt = failure.text().startsWith("ERR unknown command")
-                    && !session.commands().names().contains(command(words));
+                    && !HelpText.names().contains(command(words));
             final String meant = SYNONYMS.getOrDefault(
-                    command(words),
-                    misspelt
-                            ? Spelling.closest(
-                                    command(words), session.commands().names())
-                            : null);
+                    command(words), misspelt ? Spelling.closest(command(words), HelpText.names()) : null);
             throw new CommandFailure(failure.text() + (meant == null ? "" : "; did you mean '" + meant + "'?"));
         }
         return reply;

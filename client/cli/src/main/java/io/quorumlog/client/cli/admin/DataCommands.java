@@ -8,20 +8,21 @@ import io.quorumlog.client.cli.backup.Backup;
 import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.cli.migrate.Migration;
 import io.quorumlog.client.cli.migrate.Server;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
+import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Output;
+import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
-import picocli.CommandLine;
 
 /** Parses and runs backup, import, export and erase. */
 @NullMarked
@@ -40,27 +41,18 @@ public record DataCommands(
     /** A step of an erasure copies an eighth of the log before it deletes a file. */
     private static final Duration ERASE_TIMEOUT = Duration.ofMinutes(10);
 
-    public void run(List<String> words, List<String> ownOptions) throws Options.Ends, IOException {
-        String command = words.get(0).toLowerCase(Locale.ROOT);
-        CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-        for (String option : ownOptions) {
-            spec.addOption(CommandLine.Model.OptionSpec.builder(option)
-                    .type(List.of("--state", "--match", "--prefix").contains(option) ? String.class : boolean.class)
-                    .build());
-        }
-        if (!command.equals("erase")) {
-            spec.addPositional(CommandLine.Model.PositionalParamSpec.builder()
-                    .index("0")
-                    .required(true)
-                    .paramLabel(command.equals("backup") ? "DIR" : "URL")
-                    .build());
-        }
+    public void run(List<byte[]> words) throws Options.Ends, IOException {
+        String command = Words.command(words);
         try {
-            // The parser's errors quote the arguments that it does not expect.
-            words.stream().filter(word -> word.contains("://")).forEach(Server::refusePassword);
-            CommandLine.ParseResult parsed = new CommandLine(spec)
-                    .setExpandAtFiles(false)
-                    .parseArgs(words.stream().skip(1).toArray(String[]::new));
+            // An error may quote any argument.
+            Words.texts(words).stream().filter(word -> word.contains("://")).forEach(Server::refusePassword);
+            Arguments parsed = Arguments.parse(words);
+            if (parsed.words().size() != (command.equals("erase") ? 1 : 2)) {
+                throw new CommandFailure("wrong number of arguments for '" + command + "'", Options.WRONG);
+            }
+            if (Words.text(parsed.words().getLast()).startsWith("-")) {
+                throw new IllegalArgumentException("its options start with two dashes");
+            }
             if (command.equals("backup")) {
                 backup(parsed);
             } else if (command.equals("erase")) {
@@ -70,22 +62,22 @@ public record DataCommands(
                                 output,
                                 errors,
                                 Objects.requireNonNullElse(options.timeout(), ERASE_TIMEOUT))
-                        .run(() -> parsed.hasMatchedOption(Confirmation.YES) || confirmation.ask("Erase now?"));
+                        .run(() -> parsed.has(Confirmation.YES) || confirmation.ask("Erase now?"));
             } else {
                 copy(parsed, command.equals("import"));
             }
-        } catch (CommandLine.ParameterException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             throw Options.wrong(command + ": " + e.getMessage());
         }
     }
 
-    private void backup(CommandLine.ParseResult parsed) throws IOException {
-        Backup backup = new Backup(path(parsed.matchedPositionalValue(0, ""), "DIR"), output::line, errors::line);
-        boolean isStale = parsed.hasMatchedOption("--stale");
-        if (!parsed.hasMatchedOption("--verify")) {
+    private void backup(Arguments parsed) throws IOException {
+        Backup backup = new Backup(path(Words.text(parsed.words().get(1)), "DIR"), output::line, errors::line);
+        boolean isStale = parsed.has("--stale");
+        if (!parsed.has("--verify")) {
             Duration timeout = Objects.requireNonNullElse(options.timeout(), QuorumLogClient.DEFAULT_TIMEOUT);
-            backup.run(nodes(timeout), timeout, parsed.hasMatchedOption("--full"), isStale);
-        } else if (parsed.matchedOptions().size() == 1) {
+            backup.run(nodes(timeout), timeout, parsed.has("--full"), isStale);
+        } else if (!isStale && !parsed.has("--full")) {
             backup.verify();
         } else {
             throw new IllegalArgumentException("--verify only checks an existing backup, and takes no other option");
@@ -104,24 +96,24 @@ public record DataCommands(
         return new ClusterNodes(client, options.servers(), access, timeout.toNanos());
     }
 
-    private void copy(CommandLine.ParseResult parsed, boolean isImport) throws IOException {
+    private void copy(Arguments parsed, boolean isImport) throws IOException {
         Duration timeout = Objects.requireNonNullElse(options.timeout(), COPY_TIMEOUT);
-        try (Server other = Server.ofUrl(parsed.matchedPositionalValue(0, ""), environment, timeout);
+        try (Server other = Server.ofUrl(Words.text(parsed.words().get(1)), environment, timeout);
                 Server own =
                         new Server("the cluster", nodes(QuorumLogClient.DEFAULT_TIMEOUT)::openLeader, 0, timeout)) {
             new Migration(
                             isImport ? other : own,
                             isImport ? own : other,
-                            bytes(parsed.matchedOptionValue("--match", "*")),
-                            bytes(parsed.matchedOptionValue("--prefix", "")),
-                            parsed.hasMatchedOption("--trust-source"),
-                            parsed.hasMatchedOption("--skip-existing"),
+                            bytes(parsed.text("--match").orElse("*")),
+                            bytes(parsed.text("--prefix").orElse("")),
+                            parsed.has("--trust-source"),
+                            parsed.has("--skip-existing"),
                             output::line)
                     .run(
-                            parsed.hasMatchedOption("--state")
-                                    ? path(parsed.matchedOptionValue("--state", ""), "--state")
-                                    : null,
-                            parsed.hasMatchedOption("--finish"));
+                            parsed.text("--state")
+                                    .map(file -> path(file, "--state"))
+                                    .orElse(null),
+                            parsed.has("--finish"));
         }
     }
 

@@ -8,15 +8,12 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Runs add, remove or replace. The result is the membership entry's index; everything else is a note. */
 public final class MembershipCommand {
-    public static final String NO_WAIT = "--no-wait";
-
     private static final String REPEAT = "check with members, or run the command again";
     private static final String CONTINUES = "the change continues in the cluster; " + REPEAT;
 
@@ -31,10 +28,8 @@ public final class MembershipCommand {
         this.errors = errors;
     }
 
-    public void run(String command, List<String> arguments) {
-        List<String> rest = new ArrayList<>(arguments);
-        boolean waits = !rest.removeIf(NO_WAIT::equals);
-        Supplier<MembershipChange> request = parse(command, rest);
+    public void run(String command, List<String> arguments, boolean waits) {
+        Supplier<MembershipChange> request = parse(command, arguments);
         // Only the prompt turns Ctrl-C into an interrupt. Elsewhere it ends the process.
         Thread farewell = new Thread(() -> errors.line("stopped: " + onExit));
         Runtime.getRuntime().addShutdownHook(farewell);

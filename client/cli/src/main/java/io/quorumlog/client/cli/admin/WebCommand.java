@@ -1,6 +1,7 @@
 package io.quorumlog.client.cli.admin;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.Output;
 import io.quorumlog.client.internal.Access;
@@ -14,9 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code web}: a console in the browser, until Ctrl-C. */
 public final class WebCommand {
@@ -39,32 +37,17 @@ public final class WebCommand {
         this.key = key;
     }
 
-    /** @param words behind {@code web}. */
-    public static WebCommand parse(List<String> words, Map<String, String> environment) throws Options.Ends {
-        try {
-            CommandLine.ParseResult parsed = new CommandLine(spec()).parseArgs(words.toArray(new String[0]));
-            String host = parsed.matchedOptionValue("--host", DEFAULT_HOST);
-            int port = port(parsed.matchedOptionValue("--port", DEFAULT_PORT));
-            InetSocketAddress address = new InetSocketAddress(host, port);
-            if (address.isUnresolved()) {
-                throw new Options.Ends("--host " + host + ": unknown host", 2);
-            }
-            return new WebCommand(address, parsed.matchedOptionValue("--allow-host", List.of()), key(environment));
-        } catch (CommandLine.ParameterException e) {
-            throw Options.wrong(e.getMessage());
+    public static WebCommand parse(Arguments arguments, Map<String, String> environment) throws Options.Ends {
+        if (arguments.words().size() > 1) {
+            throw Options.wrong("web takes only options, such as --port");
         }
-    }
-
-    /** The options behind the command. */
-    public static CommandSpec spec() {
-        return CommandSpec.create()
-                .name(NAME)
-                .addOption(OptionSpec.builder("--port").type(String.class).build())
-                .addOption(OptionSpec.builder("--host").type(String.class).build())
-                .addOption(OptionSpec.builder("--allow-host")
-                        .type(List.class)
-                        .auxiliaryTypes(String.class)
-                        .build());
+        String host = arguments.text("--host").orElse(DEFAULT_HOST);
+        int port = port(arguments.text("--port").orElse(DEFAULT_PORT));
+        InetSocketAddress address = new InetSocketAddress(host, port);
+        if (address.isUnresolved()) {
+            throw new Options.Ends("--host " + host + ": unknown host", 2);
+        }
+        return new WebCommand(address, arguments.texts("--allow-host"), key(environment));
     }
 
     /** The error omits the value, because it is a secret. */

@@ -3,7 +3,7 @@ package io.quorumlog.client.cli.election;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.client.ElectionAdmin;
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -14,7 +14,6 @@ import io.quorumlog.client.cli.text.Words;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** {@code election}: reads its subcommand, and evicts a holder, or deletes or protects an election. */
@@ -23,7 +22,8 @@ public final class ElectionCommand {
 
     private ElectionCommand() {}
 
-    public static void run(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+    public static void run(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final List<byte[]> words = options.words();
         final String subcommand = Keywords.at(words, 1);
         try {
             switch (subcommand) {
@@ -32,7 +32,7 @@ public final class ElectionCommand {
                     ElectionList.print(ElectionAdmin.list(session.client()), printer);
                 }
                 case "evict" -> evict(session, words, printer);
-                case "delete" -> delete(session, words, printer);
+                case "delete" -> delete(session, options, printer);
                 case "protect" -> protect(session, words, printer);
                 case "run" -> throw new CommandFailure("run it from the shell: " + Options.COMMAND + " election run");
                 default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of election");
@@ -46,14 +46,14 @@ public final class ElectionCommand {
         }
     }
 
-    private static String name(final Session session, final List<byte[]> words, final NamedOptions options) {
-        Words.checkCount(words, options.others().size() == 2);
+    private static String name(final Session session, final List<byte[]> words) {
+        Words.checkCount(words, words.size() == 3);
         session.refuseForWriter(words);
-        return Words.text(options.others().get(1));
+        return Words.text(words.get(2));
     }
 
     private static void evict(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final String name = name(session, words, new NamedOptions(words, Set.of(), Set.of()));
+        final String name = name(session, words);
         printer.line(ElectionAdmin.evict(session.client(), name)
                 .map(holder -> "evicted '" + ReplyPrinter.escaped(holder.getBytes(UTF_8))
                         + "'; a successor starts once its work has ended, or else after one lease")
@@ -61,14 +61,13 @@ public final class ElectionCommand {
     }
 
     private static void protect(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final String name = name(session, words, new NamedOptions(words, Set.of(), Set.of()));
+        final String name = name(session, words);
         ElectionAdmin.protect(session.client(), name);
         printer.line("the election '" + name + "' is protected");
     }
 
-    private static void delete(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final NamedOptions options = new NamedOptions(words, Set.of(Confirmation.YES), Set.of());
-        final String name = name(session, words, options);
+    private static void delete(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final String name = name(session, options.words());
         if (!options.has(Confirmation.YES) && !session.confirmation().ask("Delete the election '" + name + "'?")) {
             throw new CommandFailure(
                     "nothing was deleted; to delete the election '" + name + "', add " + Confirmation.YES);

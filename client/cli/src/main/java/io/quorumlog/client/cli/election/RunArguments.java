@@ -1,6 +1,6 @@
 package io.quorumlog.client.cli.election;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Words;
@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 /** The arguments of {@code election run}. The library checks their ranges. */
 record RunArguments(String name, String candidate, Duration lease, long lowestToken, List<String> program) {
@@ -25,18 +24,14 @@ record RunArguments(String name, String candidate, Duration lease, long lowestTo
         if (marker < 0 || marker == texts.size() - 1) {
             throw new CommandFailure("wrong number of arguments: put -- and the program at the end", Options.WRONG);
         }
-        final NamedOptions options =
-                new NamedOptions(words.subList(0, marker), Set.of(), Set.of(LEASE, CANDIDATE, LOWEST_TOKEN));
-        if (options.others().size() != 2) {
+        final Arguments options = Arguments.parse(words.subList(0, marker));
+        if (options.words().size() != 3) {
             throw new CommandFailure("wrong number of arguments: name one election before --", Options.WRONG);
         }
         return new RunArguments(
-                Words.text(options.others().get(1)),
-                options.value(CANDIDATE).map(Words::text).orElseGet(RunArguments::thisProcess),
-                options.value(LEASE)
-                        .map(Words::text)
-                        .map(RunArguments::duration)
-                        .orElse(DEFAULT_LEASE),
+                Words.text(options.words().get(2)),
+                options.text(CANDIDATE).orElseGet(RunArguments::thisProcess),
+                options.text(LEASE).map(RunArguments::duration).orElse(DEFAULT_LEASE),
                 options.value(LOWEST_TOKEN).map(RunArguments::token).orElse(0L),
                 texts.subList(marker + 1, texts.size()));
     }

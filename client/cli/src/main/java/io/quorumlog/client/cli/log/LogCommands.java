@@ -9,6 +9,7 @@ import static io.quorumlog.client.cli.text.Words.texts;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
 import io.quorumlog.client.cli.admin.ClusterCommands;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Freshness;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.session.Start;
@@ -69,10 +70,11 @@ public final class LogCommands {
                 words.size() == 1 ? session.client().last() : session.client().lastFresh());
     }
 
-    public static void read(Session session, List<byte[]> words, ReplyPrinter printer) {
+    public static void read(Session session, Arguments parsed, ReplyPrinter printer) {
+        List<byte[]> words = parsed.words();
         List<String> arguments = texts(words.subList(1, words.size()));
         boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
-        ReadCommand read = ReadCommand.parse(arguments);
+        ReadCommand read = ReadCommand.parse(arguments, Start.ofOptions(parsed));
         if (read == null) {
             ClusterCommands.sendAsTyped(session, words, printer); // the node says what is wrong with it
         } else if (isAll) {
@@ -83,26 +85,17 @@ public final class LogCommands {
         }
     }
 
-    public static void tail(Session session, List<byte[]> words, ReplyPrinter printer) {
-        List<byte[]> rest = new ArrayList<>(words.subList(1, words.size()));
-        boolean skips = rest.removeIf(word -> text(word).equals(Start.SKIP_TRIMMED));
-        TailState state = null;
-        for (int i = 0; i + 1 < rest.size(); i++) {
-            if (state == null && text(rest.get(i)).equals("--state")) {
-                state = new TailState(rest.get(i + 1));
-                rest.subList(i, i + 2).clear();
-            }
-        }
-        if (!rest.isEmpty() && text(rest.get(rest.size() - 1)).startsWith("--state")) {
-            throw new CommandFailure("--state needs a file name: tail --state FILE");
-        }
-        List<String> arguments = texts(rest);
+    public static void tail(Session session, Arguments parsed, ReplyPrinter printer) {
+        List<byte[]> words = parsed.words();
+        boolean skips = parsed.has(Start.SKIP_TRIMMED);
+        TailState state = parsed.value("--state").map(TailState::new).orElse(null);
+        List<String> arguments = texts(words.subList(1, words.size()));
         Freshness freshness = Freshness.take(arguments);
         boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
         if (isAll && state != null) {
             throw new CommandFailure("--state can't be combined with all; resume at the last printed index plus 1");
         }
-        Start start = Start.takeOption(arguments);
+        Start start = Start.ofOptions(parsed);
         if (start == null) {
             checkCount(words, arguments.size() == 1 || (arguments.isEmpty() && state != null));
             start = arguments.isEmpty() ? Start.at(0) : Start.ofWord(arguments.get(0));
@@ -110,7 +103,7 @@ public final class LogCommands {
             throw Start.onlyOne();
         }
         if (start == null) {
-            throw notANumber("from", rest.get(0));
+            throw notANumber("from", words.get(1));
         }
         if (isAll) {
             new GlobalOrder(session.client(), printer, start, freshness)

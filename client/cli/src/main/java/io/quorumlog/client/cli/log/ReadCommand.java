@@ -20,10 +20,9 @@ record ReadCommand(Start start, long count, long blockMs, Freshness freshness) {
     static final int PAGE = 1000;
 
     /** Returns null if the arguments are not understood, but a node can say what is wrong with them. */
-    static ReadCommand parse(List<String> arguments) {
+    static ReadCommand parse(List<String> arguments, Start option) {
         List<String> rest = new ArrayList<>(arguments);
         Freshness freshness = Freshness.take(rest);
-        Start option = Start.takeOption(rest);
         Start word = rest.isEmpty() ? null : Start.ofWord(rest.get(0));
         if (option != null && word != null) {
             throw Start.onlyOne();

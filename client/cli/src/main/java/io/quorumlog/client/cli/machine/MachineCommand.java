@@ -5,7 +5,7 @@ import static io.quorumlog.client.cli.text.Words.checkCount;
 import io.quorumlog.client.MachineAdmin;
 import io.quorumlog.client.MachineInfo;
 import io.quorumlog.client.Replica;
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
@@ -14,29 +14,27 @@ import io.quorumlog.client.cli.text.ReplyPrinter;
 import io.quorumlog.client.cli.text.Words;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.Set;
 
 /** {@code machine}: lists, protects and deletes state machines, and refuses a failed command. */
 public final class MachineCommand {
     private MachineCommand() {}
 
-    public static void run(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+    public static void run(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final List<byte[]> words = options.words();
         final String subcommand = Keywords.at(words, 1);
-        final NamedOptions options =
-                new NamedOptions(words, subcommand.equals("delete") ? Set.of(Confirmation.YES) : Set.of(), Set.of());
         try {
             switch (subcommand) {
                 case "list" -> {
-                    checkCount(words, options.others().size() == 1);
+                    checkCount(words, words.size() == 2);
                     MachineList.print(MachineAdmin.list(session.client()), printer);
                 }
                 case "protect" -> {
-                    final String name = arguments(1, session, words, options).getFirst();
+                    final String name = arguments(1, session, words).getFirst();
                     MachineAdmin.protect(session.client(), name);
                     printer.line("protected the machine '" + name + "'; replicas of 0.10 can no longer write to it");
                 }
-                case "delete" -> delete(arguments(1, session, words, options).getFirst(), session, options, printer);
-                case "refuse" -> refuse(arguments(2, session, words, options), session, printer);
+                case "delete" -> delete(arguments(1, session, words).getFirst(), session, options, printer);
+                case "refuse" -> refuse(arguments(2, session, words), session, printer);
                 default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of machine");
             }
         } catch (NoSuchElementException e) {
@@ -47,15 +45,14 @@ public final class MachineCommand {
     }
 
     /** Returns the arguments after the subcommand, of which there must be this many. */
-    private static List<String> arguments(
-            final int count, final Session session, final List<byte[]> words, final NamedOptions options) {
-        checkCount(words, options.others().size() == 1 + count);
+    private static List<String> arguments(final int count, final Session session, final List<byte[]> words) {
+        checkCount(words, words.size() == 2 + count);
         session.refuseForWriter(words);
-        return Words.texts(options.others().subList(1, 1 + count));
+        return Words.texts(words.subList(2, words.size()));
     }
 
     private static void delete(
-            final String name, final Session session, final NamedOptions options, final ReplyPrinter printer) {
+            final String name, final Session session, final Arguments options, final ReplyPrinter printer) {
         final MachineInfo machine = MachineAdmin.describe(session.client(), name);
         final String subject = "the machine '" + name + "', with " + machine.logMessages() + " log messages and "
                 + machine.snapshots().size() + " snapshots";

@@ -1,5 +1,7 @@
 package io.quorumlog.client.cli.outbox;
 
+import io.quorumlog.client.cli.session.Arguments;
+import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.codec.text.TimeText;
 import java.time.Duration;
 import java.util.List;
@@ -7,45 +9,36 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
-/** The options after a subcommand. A wrong one causes an {@link IllegalArgumentException}. */
-record OutboxArguments(CommandLine.ParseResult parsed) {
+/** The values of a subcommand's options. A wrong one causes an {@link IllegalArgumentException}. */
+record OutboxArguments(Arguments parsed) {
     private static final String SCHEMA = "--schema";
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB");
     private static final Pattern SIZE = Pattern.compile("(\\d{1,9})(" + String.join("|", UNITS) + ")");
+    private static final String URL_HINT = "; the database's URL belongs in QUORUMLOG_OUTBOX_URL";
 
-    static OutboxArguments parse(final List<String> words, final List<String> flags, final List<String> valued) {
-        final CommandSpec spec = CommandSpec.create().addOption(option(SCHEMA, String.class));
-        flags.forEach(name -> spec.addOption(option(name, boolean.class)));
-        valued.forEach(name -> spec.addOption(option(name, String.class)));
-        final CommandLine parser = new CommandLine(spec).setExpandAtFiles(false);
+    /** An error omits an unexpected argument, which may be a URL with a password. */
+    static OutboxArguments parse(final List<byte[]> words) {
+        final Arguments parsed;
         try {
-            return new OutboxArguments(parser.parseArgs(words.stream().skip(2).toArray(String[]::new)));
-        } catch (CommandLine.UnmatchedArgumentException e) {
-            // The parser's message quotes the arguments, which may be a URL with a password.
-            final String name = e.getUnmatched().get(0).replaceFirst("(?s)[:=].*", "...");
-            throw new IllegalArgumentException("unknown argument '" + name
-                    + "'; the database's URL belongs in QUORUMLOG_OUTBOX_URL; see: help outbox " + words.get(1));
-        } catch (CommandLine.ParameterException e) {
-            throw new IllegalArgumentException(e.getMessage() + "; see: help outbox " + words.get(1), e);
+            parsed = Arguments.parse(words);
+        } catch (CommandFailure e) {
+            throw new IllegalArgumentException(e.getMessage() + URL_HINT, e);
         }
-    }
-
-    private static OptionSpec option(final String name, final Class<?> type) {
-        return OptionSpec.builder(name).type(type).build();
+        if (parsed.words().size() > 2) {
+            throw new IllegalArgumentException("unexpected argument" + URL_HINT);
+        }
+        return new OutboxArguments(parsed);
     }
 
     boolean has(final String name) {
-        return parsed.hasMatchedOption(name);
+        return parsed.has(name);
     }
 
     /** Every subcommand has this option. */
     Optional<String> schema(final Map<String, String> environment) {
         if (has(SCHEMA)) {
-            return Optional.of(parsed.matchedOptionValue(SCHEMA, ""));
+            return parsed.text(SCHEMA);
         }
         return Optional.ofNullable(environment.get("QUORUMLOG_OUTBOX_SCHEMA")).filter(name -> !name.isEmpty());
     }
@@ -55,7 +48,7 @@ record OutboxArguments(CommandLine.ParseResult parsed) {
         if (!has(name)) {
             return Optional.empty();
         }
-        final String text = parsed.matchedOptionValue(name, "");
+        final String text = parsed.text(name).orElseThrow();
         final Duration duration = TimeText.duration(text);
         if (duration == null) {
             throw new IllegalArgumentException(name + " '" + text + "' must be a time with a unit, such as 30s or 7d");
@@ -67,7 +60,7 @@ record OutboxArguments(CommandLine.ParseResult parsed) {
         if (!has(name)) {
             return Optional.empty();
         }
-        final String text = parsed.matchedOptionValue(name, "");
+        final String text = parsed.text(name).orElseThrow();
         final Matcher size = SIZE.matcher(text);
         if (!size.matches()) {
             throw new IllegalArgumentException(name + " '" + text + "' must be a size such as 500MiB or 2GiB");

@@ -7,6 +7,7 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Format;
+import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.Output;
 import io.quorumlog.client.json.JsonText;
 import io.quorumlog.jobs.Jobs;
@@ -17,7 +18,6 @@ import io.quorumlog.jobs.OutboxStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,15 +41,14 @@ public record OutboxCommand(
     private static final String SUBMIT = "--submit";
 
     /** Returns the exit status. */
-    public int run(final List<String> words) throws Options.Ends {
-        final String subcommand = words.size() < 2 ? "" : words.get(1).toLowerCase(Locale.ROOT);
+    public int run(final List<byte[]> words) throws Options.Ends {
         try {
-            return switch (subcommand) {
-                case "schema" -> schema(OutboxArguments.parse(words, List.of(FUNCTION, SUBMIT), List.of()));
-                case "run" -> relay(OutboxArguments.parse(words, List.of(), List.of(RECEIPTS_AGE, RECEIPTS_SIZE)));
-                case "status" -> status(OutboxArguments.parse(words, List.of(JSON), List.of(MAX_AGE)));
-                case "retry" -> retry(OutboxArguments.parse(words, List.of(), List.of()));
-                case "resume" -> resume(OutboxArguments.parse(words, List.of(Confirmation.YES), List.of()));
+            return switch (Keywords.at(words, 1)) {
+                case "schema" -> schema(OutboxArguments.parse(words));
+                case "run" -> relay(OutboxArguments.parse(words));
+                case "status" -> status(OutboxArguments.parse(words));
+                case "retry" -> retry(OutboxArguments.parse(words));
+                case "resume" -> resume(OutboxArguments.parse(words));
                 default -> throw Options.wrong("outbox needs one of schema, run, status, retry and resume");
             };
         } catch (IllegalArgumentException e) {

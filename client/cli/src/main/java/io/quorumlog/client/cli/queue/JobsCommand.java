@@ -2,7 +2,7 @@ package io.quorumlog.client.cli.queue;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -43,17 +43,14 @@ final class JobsCommand {
     private static final String ID = ScheduledCommand.ID;
     private static final String KEY = ScheduledCommand.KEY;
 
-    static final Set<String> VALUED = Set.of(QueueCommand.GROUP, STATE, MATCH, ID, KEY);
-
     private final Session session;
     private final QueueReader queue;
-    private final NamedOptions options;
+    private final Arguments options;
     private final ReplyPrinter printer;
     private final JobFilter filter;
     private final byte @Nullable [] reference;
 
-    JobsCommand(
-            final Session session, final QueueReader queue, final NamedOptions options, final ReplyPrinter printer) {
+    JobsCommand(final Session session, final QueueReader queue, final Arguments options, final ReplyPrinter printer) {
         this.session = session;
         this.queue = queue;
         this.options = options;
@@ -67,7 +64,7 @@ final class JobsCommand {
         }
     }
 
-    static boolean choosesJobs(final NamedOptions options) {
+    static boolean choosesJobs(final Arguments options) {
         return Stream.of(ALL, STATE, MATCH, ID, KEY).anyMatch(options::has);
     }
 

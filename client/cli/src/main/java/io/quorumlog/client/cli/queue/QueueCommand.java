@@ -3,14 +3,13 @@ package io.quorumlog.client.cli.queue;
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 import static io.quorumlog.client.cli.text.Words.checkCount;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Confirmation;
 import io.quorumlog.client.cli.text.Keywords;
 import io.quorumlog.client.cli.text.ReplyPrinter;
-import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.queue.JobAction;
 import io.quorumlog.client.queue.QueueReader;
 import io.quorumlog.client.streams.GroupCounts;
@@ -22,63 +21,43 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** {@code queue}: reads its subcommand, and pauses, resumes or purges a queue. */
 public final class QueueCommand {
     static final String GROUP = "--group";
 
-    private static final Set<String> ONE_JOB = Set.of(ScheduledCommand.KEY, ScheduledCommand.ID);
-
     private QueueCommand() {}
 
-    public static void run(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
+    public static void run(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final List<byte[]> words = options.words();
         final String subcommand = Keywords.at(words, 1);
         switch (subcommand) {
             case "list" -> {
-                final List<byte[]> others = new NamedOptions(words, Set.of(), Set.of()).others();
-                checkCount(words, others.size() <= 2);
+                checkCount(words, words.size() <= 3);
                 new QueueList(session.client(), printer)
-                        .print(others.size() == 2 ? session.payload(others.get(1)) : new byte[] {'*'});
+                        .print(words.size() == 3 ? session.payload(words.get(2)) : new byte[] {'*'});
             }
-            case "create" -> {
-                if (words.stream().anyMatch(word -> Words.text(word).matches("--(max-)?retries(=.*)?"))) {
-                    throw new CommandFailure(
-                            "nothing was sent: use --attempts N, which also counts the first attempt, and --backoff for the longest wait",
-                            Options.WRONG);
-                }
-                final NamedOptions options = new NamedOptions(words, QueueFlags.WITHOUT_VALUE, QueueFlags.VALUED);
-                QueueCreation.run(session, stream(session, words, options), options, printer);
-            }
-            case "scheduled" ->
-                scheduled(Set.of(ScheduledCommand.KEY), session, words, printer).list();
-            case "cancel" -> scheduled(ONE_JOB, session, words, printer).cancel();
-            case "run" -> scheduled(ONE_JOB, session, words, printer).run();
-            case "jobs" ->
-                jobs(session, words, new NamedOptions(words, Set.of(), JobsCommand.VALUED), printer)
-                        .list();
+            case "create" -> QueueCreation.run(session, stream(session, options), options, printer);
+            case "scheduled" -> scheduled(session, options, printer).list();
+            case "cancel" -> scheduled(session, options, printer).cancel();
+            case "run" -> scheduled(session, options, printer).run();
+            case "jobs" -> jobs(session, options, printer).list();
             case "retry", "requeue", "delete" -> {
-                final NamedOptions options =
-                        new NamedOptions(words, Set.of(JobsCommand.ALL, Confirmation.YES), JobsCommand.VALUED);
                 if (!JobsCommand.choosesJobs(options)) {
                     throw new CommandFailure("nothing was sent: choose the jobs with --id, --match, --state or --all"
                             + hint(subcommand));
                 }
-                jobs(session, words, options, printer)
+                jobs(session, options, printer)
                         .change(JobAction.parse(subcommand).orElseThrow());
             }
-            case "failures" -> failures(session, words, printer);
-            case "pause", "resume", "purge" -> change(subcommand, session, words, printer);
+            case "failures" -> failures(session, options, printer);
+            case "pause", "resume", "purge" -> change(subcommand, session, options, printer);
             default -> throw new CommandFailure("unknown subcommand '" + subcommand + "' of queue" + hint(subcommand));
         }
     }
 
-    private static void failures(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final NamedOptions options = new NamedOptions(
-                words,
-                Set.of(FailureList.BY_REASON),
-                Set.of(GROUP, ScheduledCommand.ID, ScheduledCommand.KEY, JobsCommand.STATE));
-        final boolean namesJob = ONE_JOB.stream().anyMatch(options::has);
+    private static void failures(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final boolean namesJob = options.has(ScheduledCommand.KEY) || options.has(ScheduledCommand.ID);
         if (namesJob && options.has(FailureList.BY_REASON)) {
             throw new CommandFailure(
                     "nothing was sent: " + FailureList.BY_REASON
@@ -91,10 +70,10 @@ public final class QueueCommand {
                     Options.WRONG);
         }
         if (namesJob) {
-            jobs(session, words, options, printer).listAttempts();
+            jobs(session, options, printer).listAttempts();
             return;
         }
-        final byte[] stream = stream(session, words, options);
+        final byte[] stream = stream(session, options);
         final GroupReader reader = new GroupReader(session.client(), stream);
         final byte[] group = group(session, stream, reader, options).name();
         FailureList.print(session, reader, group, options.has(FailureList.BY_REASON), printer);
@@ -109,30 +88,27 @@ public final class QueueCommand {
         };
     }
 
-    private static JobsCommand jobs(
-            final Session session, final List<byte[]> words, final NamedOptions options, final ReplyPrinter printer) {
-        final byte[] stream = stream(session, words, options);
+    private static JobsCommand jobs(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final byte[] stream = stream(session, options);
         final GroupReader.Group group = group(session, stream, new GroupReader(session.client(), stream), options);
         return new JobsCommand(session, new QueueReader(session.client(), stream, group.name()), options, printer);
     }
 
     private static ScheduledCommand scheduled(
-            final Set<String> valued, final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final NamedOptions options = new NamedOptions(words, Set.of(), valued);
-        return new ScheduledCommand(session, stream(session, words, options), options, printer);
+            final Session session, final Arguments options, final ReplyPrinter printer) {
+        return new ScheduledCommand(session, stream(session, options), options, printer);
     }
 
-    private static byte[] stream(final Session session, final List<byte[]> words, final NamedOptions options) {
-        checkCount(words, options.others().size() == 2);
+    private static byte[] stream(final Session session, final Arguments options) {
+        final List<byte[]> words = options.words();
+        checkCount(words, words.size() == 3);
         session.refuseForWriter(words);
-        return session.payload(options.others().get(1));
+        return session.payload(words.get(2));
     }
 
     private static void change(
-            final String subcommand, final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final NamedOptions options = new NamedOptions(
-                words, subcommand.equals("purge") ? Set.of(Confirmation.YES) : Set.of(), Set.of(GROUP));
-        final byte[] stream = stream(session, words, options);
+            final String subcommand, final Session session, final Arguments options, final ReplyPrinter printer) {
+        final byte[] stream = stream(session, options);
         final GroupReader reader = new GroupReader(session.client(), stream);
         final GroupReader.Group group = group(session, stream, reader, options);
         final byte[] name = group.name();
@@ -164,7 +140,7 @@ public final class QueueCommand {
     }
 
     private static GroupReader.Group group(
-            final Session session, final byte[] stream, final GroupReader reader, final NamedOptions options) {
+            final Session session, final byte[] stream, final GroupReader reader, final Arguments options) {
         final List<GroupReader.Group> groups = Objects.requireNonNullElse(reader.groups(), List.of());
         final byte[] name = groupName(session, stream, groups, options);
         return groups.stream()
@@ -176,7 +152,7 @@ public final class QueueCommand {
 
     /** The named group, or else the stream's only one, or the default for a stream without any. An on-dead group must be named. */
     private static byte[] groupName(
-            final Session session, final byte[] stream, final List<GroupReader.Group> all, final NamedOptions options) {
+            final Session session, final byte[] stream, final List<GroupReader.Group> all, final Arguments options) {
         final List<GroupReader.Group> groups =
                 all.stream().filter(each -> !GroupName.isOnDead(each.name())).toList();
         if (groups.size() > 1 && !options.has(GROUP)) {

@@ -4,7 +4,7 @@ import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 import static io.quorumlog.client.streams.StreamReplies.array;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.stream.RetentionWarning;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -22,8 +22,7 @@ final class QueueCreation {
 
     private QueueCreation() {}
 
-    static void run(
-            final Session session, final byte[] stream, final NamedOptions options, final ReplyPrinter printer) {
+    static void run(final Session session, final byte[] stream, final Arguments options, final ReplyPrinter printer) {
         final List<Reply> reply = send(session.client(), QueueFlags.request(session, stream, options));
         final List<Reply> commands = array(StreamReplies.value(reply, "commands"), 0);
         if (commands.isEmpty()) {

@@ -2,7 +2,7 @@ package io.quorumlog.client.cli.queue;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -12,7 +12,6 @@ import io.quorumlog.codec.text.TimeText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Translates the flags of {@code queue create} into XQUEUE SET. It checks the range of each value; the node checks their combination. */
@@ -34,37 +33,22 @@ final class QueueFlags {
     private static final String KEEP_DEAD = "--keep-dead";
     private static final String KEEP_RESULTS = "--keep-results";
 
-    static final Set<String> WITHOUT_VALUE = Set.of(TRIM_ACKED, SCHEDULED, TRACKED, ON_DEAD);
-    static final Set<String> VALUED = Set.of(
-            QueueCommand.GROUP,
-            TIMEOUT,
-            BACKOFF,
-            RATE,
-            ATTEMPTS,
-            MAX_IN_FLIGHT,
-            STRICT_ORDER,
-            ORDER_BY,
-            DELAY_STREAM,
-            KEEP_ENDED,
-            KEEP_DEAD,
-            KEEP_RESULTS);
-
     private static final int MAX_NUMBER = Integer.MAX_VALUE;
     private static final int MAX_ORDERED_IN_FLIGHT = 100_000;
     private static final long MAX_DURATION_DAYS = 36_500;
     private static final Duration MIN_RATE_SPAN = Duration.ofMillis(100);
     private static final Duration MAX_RATE_SPAN = Duration.ofDays(31);
 
-    private final NamedOptions options;
+    private final Arguments options;
     private final List<Object> words;
 
-    private QueueFlags(final byte[] stream, final NamedOptions options) {
+    private QueueFlags(final byte[] stream, final Arguments options) {
         this.options = options;
         words = new ArrayList<>(List.of("XQUEUE", "SET", stream));
     }
 
     /** The request has only the options that the user has named, so that the queue keeps its others. */
-    static byte[][] request(final Session session, final byte[] stream, final NamedOptions options) {
+    static byte[][] request(final Session session, final byte[] stream, final Arguments options) {
         return new QueueFlags(stream, options).translate(session);
     }
 

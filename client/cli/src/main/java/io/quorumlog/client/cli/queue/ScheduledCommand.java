@@ -2,7 +2,7 @@ package io.quorumlog.client.cli.queue;
 
 import static io.quorumlog.client.cli.text.ReplyPrinter.escaped;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.text.CommandFailure;
@@ -42,13 +42,12 @@ final class ScheduledCommand {
     private final Session session;
     private final byte[] queue;
     private final ReplyPrinter printer;
-    private final NamedOptions options;
+    private final Arguments options;
     private final List<ScheduledJobs> schedules = new ArrayList<>();
     private boolean hasPrinted;
 
     /** The queue can also be one of those streams. */
-    ScheduledCommand(
-            final Session session, final byte[] queue, final NamedOptions options, final ReplyPrinter printer) {
+    ScheduledCommand(final Session session, final byte[] queue, final Arguments options, final ReplyPrinter printer) {
         this.session = session;
         this.queue = queue;
         this.options = options;

@@ -1,8 +1,11 @@
 package io.quorumlog.client.cli.session;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Format;
 import io.quorumlog.client.cli.text.HelpText;
+import io.quorumlog.client.cli.text.ReplyPrinter;
+import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.ServerUrls;
 import io.quorumlog.codec.text.TimeText;
@@ -143,6 +146,25 @@ public record Options(
         return word.startsWith("--") && spec().optionsMap().containsKey(word.split("=", 2)[0]);
     }
 
+    /** What to tell a user who has put an option after a command that does not take it there. */
+    static String misplaced(final String option, final String command) {
+        if (command.equals("queue create") && option.matches("--(max-)?retries")) {
+            return "use --attempts N, which also counts the first attempt, and --backoff for the longest wait";
+        }
+        return isOption(option)
+                ? "put " + option + " before " + command.split(" ", 2)[0]
+                : command + " takes no option " + option + " there";
+    }
+
+    /** Refuses the word at this position, which looks like an option, as the name of a stream or of a field. */
+    public static CommandFailure refusal(final List<byte[]> words, final int position, final String what) {
+        final String word = ReplyPrinter.escaped(words.get(position));
+        return new CommandFailure(
+                "nothing was sent: " + misplaced(word, Words.command(words)) + "; if it is the name of a " + what
+                        + ", use --escaped and write \\x2d" + word.substring(1),
+                WRONG);
+    }
+
     public static Ends wrong(String reason) {
         return new Ends(reason + " (see --help)", WRONG);
     }
@@ -154,60 +176,25 @@ public record Options(
                 .autoWidth(true)
                 .abbreviateSynopsis(true)
                 .customSynopsis(COMMAND + " [--servers host:port,…] [OPTION…] [COMMAND…]");
-        spec.addOption(OptionSpec.builder("--servers")
-                .paramLabel("host:port,…")
-                .type(String.class)
-                .description("nodes or redis:// URLs to contact first; default "
-                        + QuorumLogClient.DEFAULT_SERVERS.replace(':', COLON) + " [" + SERVERS_VARIABLE + "]")
-                .build());
-        spec.addOption(OptionSpec.builder("--timeout")
-                .paramLabel("TIME")
-                .type(String.class)
-                .description("time limit per command, such as 30s; default "
-                        + QuorumLogClient.DEFAULT_TIMEOUT.toSeconds() + "s without progress")
-                .build());
+        final String servers = QuorumLogClient.DEFAULT_SERVERS.replace(':', COLON) + " [" + SERVERS_VARIABLE + "]";
+        final long seconds = QuorumLogClient.DEFAULT_TIMEOUT.toSeconds();
+        add(spec, "nodes or redis:// URLs to contact first; default " + servers, "host:port,…", "--servers");
+        add(
+                spec,
+                "time limit per command, such as 30s; default " + seconds + "s without progress",
+                "TIME",
+                "--timeout");
         for (AccessOptions.Flag flag : AccessOptions.Flag.values()) {
-            spec.addOption(OptionSpec.builder(flag.text())
-                    .paramLabel(flag.valueName())
-                    .type(flag.valueName().isEmpty() ? boolean.class : String.class)
-                    .description(flag.description())
-                    .build());
+            add(spec, flag.description(), flag.valueName(), flag.text());
         }
-        spec.addOption(OptionSpec.builder("--retry-uncertain")
-                .type(boolean.class)
-                .description("retry an uncertain xadd or append, which may duplicate it")
-                .build());
-        spec.addOption(OptionSpec.builder("--writer")
-                .paramLabel("NAME")
-                .type(String.class)
-                .description("append standard input so that a later run can resume")
-                .build());
-        spec.addOption(OptionSpec.builder("--raw")
-                .type(boolean.class)
-                .description("print only values and payloads")
-                .build());
-        spec.addOption(OptionSpec.builder("--json")
-                .type(boolean.class)
-                .description("print one JSON object per line")
-                .build());
-        spec.addOption(OptionSpec.builder("--escaped")
-                .type(boolean.class)
-                .description("accept escapes in arguments: \\\\ \\n \\r \\t \\xNN")
-                .build());
-        spec.addOption(OptionSpec.builder("--completion")
-                .type(boolean.class)
-                .description("print a completion script for bash and zsh")
-                .build());
-        spec.addOption(OptionSpec.builder("-h", "--help")
-                .type(boolean.class)
-                .usageHelp(true)
-                .description("print this help")
-                .build());
-        spec.addOption(OptionSpec.builder("-V", "--version")
-                .type(boolean.class)
-                .versionHelp(true)
-                .description("print the version")
-                .build());
+        add(spec, "retry an uncertain xadd or append, which may duplicate it", "", "--retry-uncertain");
+        add(spec, "append standard input so that a later run can resume", "NAME", "--writer");
+        add(spec, "print only values and payloads", "", "--raw");
+        add(spec, "print one JSON object per line", "", "--json");
+        add(spec, "accept escapes in arguments: \\\\ \\n \\r \\t \\xNN", "", "--escaped");
+        add(spec, "print a completion script for bash and zsh", "", "--completion");
+        add(spec, "print this help", "", "-h", "--help");
+        add(spec, "print the version", "", "-V", "--version");
         spec.addPositional(PositionalParamSpec.builder()
                 .paramLabel("COMMAND")
                 .type(List.class)
@@ -216,6 +203,17 @@ public record Options(
                 .hidden(true)
                 .build());
         return spec;
+    }
+
+    /** @param value the name of the option's value; empty if it has none. */
+    private static void add(CommandSpec spec, String description, String value, String... names) {
+        spec.addOption(OptionSpec.builder(names)
+                .paramLabel(value)
+                .type(value.isEmpty() ? boolean.class : String.class)
+                .description(description)
+                .usageHelp(names[0].equals("-h"))
+                .versionHelp(names[0].equals("-V"))
+                .build());
     }
 
     private static String usage(CommandLine commandLine) {

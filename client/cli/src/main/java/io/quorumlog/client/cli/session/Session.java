@@ -9,22 +9,17 @@ import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.PayloadText;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** What the commands of one run of the client share: its connection, its options and its open batch. */
 @NullMarked
 public final class Session {
-    /** The commands to suggest, and the options that each takes after its name. */
-    public record Commands(List<String> names, Function<String, List<String>> options) {}
-
     private static final int MOST_REPEATS = 5;
 
     private final QuorumLogClient client;
     private final ErrorLines errors;
     private final Options options;
-    private final Commands commands;
 
     /** A named writer's sequence number. */
     private long lineNumber;
@@ -34,8 +29,7 @@ public final class Session {
     private volatile @Nullable Transaction transaction;
 
     /** @param errors takes the messages that a command prints while it continues */
-    public Session(QuorumLogClient client, Options options, ErrorLines errors, Commands commands) {
-        this.commands = commands;
+    public Session(QuorumLogClient client, Options options, ErrorLines errors) {
         this.client = client;
         this.options = options;
         this.errors = errors;
@@ -125,10 +119,6 @@ public final class Session {
             throw new CommandFailure(
                     command(words) + " can't be used with --writer, because a resumed run could repeat it");
         }
-    }
-
-    public Commands commands() {
-        return commands;
     }
 
     public Confirmation confirmation() {

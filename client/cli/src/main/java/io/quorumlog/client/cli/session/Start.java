@@ -5,7 +5,7 @@ import io.quorumlog.client.cli.text.CommandFailure;
 import io.quorumlog.client.cli.text.Words;
 import io.quorumlog.codec.text.TimeText;
 import java.time.Instant;
-import java.util.List;
+import java.util.Optional;
 
 /**
  * Where read or tail starts: at an index, at a time, or a number of entries before the end.
@@ -14,8 +14,6 @@ import java.util.List;
  * @param lastEntries how many entries before the end it starts; -1 if it starts elsewhere.
  */
 public record Start(long index, Instant time, long lastEntries) {
-    public static final String SINCE = "--since";
-    public static final String LAST = "--last";
     public static final String SKIP_TRIMMED = "--skip-trimmed";
 
     public static Start at(long index) {
@@ -35,22 +33,17 @@ public record Start(long index, Instant time, long lastEntries) {
         return isTime ? new Start(0, Instant.ofEpochMilli(number), -1) : at(number);
     }
 
-    /** Removes {@code --since} or {@code --last} and its value from the words; null if neither is there. */
-    public static Start takeOption(List<String> words) {
-        Start start = null;
-        for (int i = 0; i < words.size(); i++) {
-            String option = words.get(i);
-            if (!option.equals(SINCE) && !option.equals(LAST)) {
-                continue;
-            }
-            if (start != null) {
-                throw onlyOne();
-            }
-            String value = i + 1 < words.size() ? words.remove(i + 1) : "";
-            words.remove(i--);
-            start = option.equals(SINCE) ? new Start(0, time(value, Instant.now()), -1) : last(value);
+    /** Reads {@code --since} or {@code --last}; null if neither is there. */
+    public static Start ofOptions(Arguments arguments) {
+        Optional<String> since = arguments.text("--since");
+        Optional<String> last = arguments.text("--last");
+        if (since.isPresent() && last.isPresent()) {
+            throw onlyOne();
         }
-        return start;
+        if (since.isPresent()) {
+            return new Start(0, time(since.get(), Instant.now()), -1);
+        }
+        return last.isPresent() ? last(last.get()) : null;
     }
 
     public static CommandFailure onlyOne() {

@@ -23,10 +23,6 @@ import org.jspecify.annotations.NullMarked;
 /** The commands with which an operator finds and frees a group's stuck messages. */
 @NullMarked
 public final class GroupCommands {
-    public static final String ALL_GROUPS = "--all-groups";
-    public static final String TO = "--to";
-    public static final String GROUP = "--group";
-
     private static final int PAGE = 1000;
 
     private final QuorumLogClient client;

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.session.NamedOptions;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.text.ErrorLines;
 import io.quorumlog.client.cli.text.Format;
@@ -79,8 +78,8 @@ public final class JsonMessages {
                 || !Words.command(words).equals(StreamWrites.XADD)) {
             return null;
         }
-        if (NamedOptions.looksLikeOption(rest.get(1))) {
-            throw NamedOptions.refusal(rest, 1, "stream");
+        if (Words.looksLikeOption(rest.get(1))) {
+            throw Options.refusal(rest, 1, "stream");
         }
         return new JsonMessages(
                 client, output, options.escaped() ? PayloadText.unescaped(rest.get(1)) : rest.get(1), rest.size() == 2);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Lists streams and their consumer groups, and prints ranges of their messages. */
 @NullMarked
@@ -91,11 +92,11 @@ final class StreamCommands {
     /**
      * Returns whether it has found a message.
      *
-     * @param arguments those after the name: {@code [FROM TO] [count N]} or {@code --last N}.
+     * @param arguments those after the name: {@code [FROM TO] [count N]}.
+     * @param start replaces {@code FROM TO}.
      */
-    boolean range(byte[] name, List<String> arguments, boolean isReversed) {
+    boolean range(byte[] name, List<String> arguments, @Nullable Start start, boolean isReversed) {
         List<String> rest = new ArrayList<>(arguments);
-        Start start = isReversed ? null : Start.takeOption(rest);
         long count = takeCount(rest);
         if (!rest.isEmpty() && (rest.size() != 2 || start != null)) {
             String command = isReversed ? "xrevrange" : "xrange";

@@ -5,7 +5,7 @@ import static io.quorumlog.client.cli.text.Words.command;
 import static io.quorumlog.client.cli.text.Words.text;
 import static io.quorumlog.client.cli.text.Words.texts;
 
-import io.quorumlog.client.cli.session.NamedOptions;
+import io.quorumlog.client.cli.session.Arguments;
 import io.quorumlog.client.cli.session.Options;
 import io.quorumlog.client.cli.session.Session;
 import io.quorumlog.client.cli.session.Start;
@@ -23,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -95,24 +94,17 @@ public final class StreamDispatch {
         }
     }
 
-    public static void requeue(final Session session, final List<byte[]> words, final ReplyPrinter printer) {
-        final NamedOptions options = new NamedOptions(
-                words, Set.of(GroupCommands.ALL_GROUPS), Set.of(GroupCommands.TO, GroupCommands.GROUP));
-        final List<byte[]> others = options.others();
-        checkCount(words, !others.isEmpty());
+    public static void requeue(final Session session, final Arguments options, final ReplyPrinter printer) {
+        final List<byte[]> words = options.words();
+        final GroupCommands group = group(session, words, printer);
         session.refuseForWriter(words);
-        new GroupCommands(session.client(), printer, session.payload(others.get(0)))
-                .requeue(
-                        texts(others.subList(1, others.size())),
-                        new Requeue.Options(
-                                options.value(GroupCommands.TO)
-                                        .map(session::payload)
-                                        .orElse(null),
-                                options.value(GroupCommands.GROUP)
-                                        .map(session::payload)
-                                        .orElse(null),
-                                options.has(GroupCommands.ALL_GROUPS)),
-                        session.errors());
+        group.requeue(
+                texts(words.subList(2, words.size())),
+                new Requeue.Options(
+                        options.value("--to").map(session::payload).orElse(null),
+                        options.value("--group").map(session::payload).orElse(null),
+                        options.has("--all-groups")),
+                session.errors());
     }
 
     private static GroupCommands group(Session session, List<byte[]> words, ReplyPrinter printer) {
@@ -120,17 +112,22 @@ public final class StreamDispatch {
         return new GroupCommands(session.client(), printer, session.payload(words.get(1)));
     }
 
-    public static void read(Session session, List<byte[]> words, ReplyPrinter printer) {
+    public static void read(Session session, Arguments options, ReplyPrinter printer) {
+        List<byte[]> words = options.words();
         checkCount(words, words.size() >= 2);
         byte[] name = session.payload(words.get(1));
         List<String> arguments = texts(words.subList(2, words.size()));
         if (command(words).equals("xtail")) {
-            boolean skips = arguments.remove(Start.SKIP_TRIMMED);
+            boolean skips = options.has(Start.SKIP_TRIMMED);
             new StreamTail(new StreamReader(session.client(), name), printer, skips ? session.errors() : null)
-                    .run(arguments, session.stop());
+                    .run(arguments, Start.ofOptions(options), session.stop());
         } else {
             final boolean hasMessages = new StreamCommands(session.client(), printer)
-                    .range(name, arguments, command(words).equals("xrevrange"));
+                    .range(
+                            name,
+                            arguments,
+                            Start.ofOptions(options),
+                            command(words).equals("xrevrange"));
             if (!hasMessages
                     && session.client().command(StreamReplies.words("EXISTS", name)) instanceof Reply.Number streams
                     && streams.value() == 0) {
@@ -146,12 +143,8 @@ public final class StreamDispatch {
         for (int i = 1; i < typed.size() && known != Command.XADD; i++) {
             String word = text(typed.get(i));
             hasOption = known.takes(i) && Options.isOption(word) && !ValueArguments.isFreeText(typed, i);
-            if (hasOption
-                    && (i < typed.size() - 1
-                            || !session.commands()
-                                    .options()
-                                    .apply(command(typed))
-                                    .contains(word))) {
+            final boolean isOwn = known == Command.XPENDING && word.equals("--json") && i == typed.size() - 1;
+            if (hasOption && !isOwn) {
                 throw new CommandFailure("nothing was sent: put " + word + " before " + command(typed)
                         + "; if it is a name, use --escaped and write \\x2d" + word.substring(1));
             }

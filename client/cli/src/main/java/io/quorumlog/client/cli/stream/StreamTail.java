@@ -10,7 +10,6 @@ import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamReader;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -46,8 +45,8 @@ public final class StreamTail {
     }
 
     /** Prints messages as they arrive. Once {@code stop} is true, it ends with the messages that exist then. */
-    public void run(List<String> arguments, BooleanSupplier stop) {
-        begin(new ArrayList<>(arguments));
+    public void run(List<String> arguments, @Nullable Start option, BooleanSupplier stop) {
+        begin(arguments, option);
         MessageId end = null;
         while (end == null || end.isAfter(position)) {
             boolean stops = end == null && stop.getAsBoolean();
@@ -66,8 +65,7 @@ public final class StreamTail {
         }
     }
 
-    private void begin(List<String> words) {
-        Start option = Start.takeOption(words);
+    private void begin(List<String> words, @Nullable Start option) {
         if (words.size() > (option == null ? 1 : 0)) {
             throw new CommandFailure("give only one of AFTER, --since and --last; try help xtail");
         }

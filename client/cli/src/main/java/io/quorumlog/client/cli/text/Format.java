@@ -7,14 +7,5 @@ public enum Format {
     /** An entry's payload alone, byte by byte, and a line feed. */
     RAW,
     /** One object a line. */
-    JSON;
-
-    /** The format that a word behind a command asks for, or null. */
-    static Format ofOption(String word) {
-        return switch (word) {
-            case "--raw" -> RAW;
-            case "--json" -> JSON;
-            default -> null;
-        };
-    }
+    JSON
 }

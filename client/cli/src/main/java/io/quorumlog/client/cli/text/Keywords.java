@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds the keywords among a stream command's arguments, so that a name is never taken for one. */
@@ -53,9 +54,11 @@ public final class Keywords {
     /** The positions of the keywords. For xadd, the last one is that of the ID; for a read, that of STREAMS; for xjobadd, that of FIELDS. */
     public static List<Integer> positions(final List<byte[]> words) {
         final String command = Words.command(words);
+        if (command.equals("read")) {
+            return IntStream.range(1, words.size()).boxed().toList(); // It takes no names.
+        }
         final int first = switch (command) {
             case "xread", "xreadgroup" -> 1;
-            case "read" -> at(words, 1).startsWith("--") ? 3 : 2;
             case "xadd", "xcfgset" -> 2;
             case "xjobadd" -> 3;
             case "xnack", "xjobdone" -> 4;

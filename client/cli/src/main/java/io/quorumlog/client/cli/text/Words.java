@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the words of a command as it was typed. */
 @NullMarked
@@ -19,13 +18,9 @@ public final class Words {
         return new String(words.get(0), StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
     }
 
-    /** The format that the last word asks for, if at least {@code atLeast} others are in front of it; else null. */
-    public static @Nullable Format format(List<byte[]> words, int atLeast) {
-        return words.size() > atLeast ? Format.ofOption(text(words.get(words.size() - 1))) : null;
-    }
-
-    public static List<byte[]> withoutFormat(List<byte[]> words, int atLeast) {
-        return format(words, atLeast) == null ? words : words.subList(0, words.size() - 1);
+    /** Whether it starts with two dashes, or asks for help. */
+    public static boolean looksLikeOption(final byte[] word) {
+        return word.length >= 2 && word[0] == '-' && (word[1] == '-' || (word[1] == 'h' && word.length == 2));
     }
 
     public static String text(byte[] word) {

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,22 +73,27 @@ final class OutboxSettingsTest {
     @ParameterizedTest
     @CsvSource({"postgresql://ada:secret@db/shop", "--url=jdbc:postgresql://db/shop?password=secret", "--pass=secret"})
     void unknownArgumentIsNotQuoted(final String argument) {
-        final List<String> words = List.of("outbox", "retry", argument);
-        final Exception error =
-                assertThrows(IllegalArgumentException.class, () -> OutboxArguments.parse(words, List.of(), List.of()));
+        final List<byte[]> words = words("outbox", "retry", argument);
+        final Exception error = assertThrows(IllegalArgumentException.class, () -> OutboxArguments.parse(words));
         assertFalse(error.toString().contains("secret"), error::toString);
         assertTrue(error.toString().contains("QUORUMLOG_OUTBOX_URL"), error::toString);
     }
 
     @Test
     void limitsNeedAUnit() {
-        assertEquals(Optional.of(2L << 30), limit("2GiB").size("--limit"));
-        assertEquals(Optional.of(Duration.ofDays(7)), limit("7d").duration("--limit"));
-        assertThrows(IllegalArgumentException.class, () -> limit("7").size("--limit"));
-        assertThrows(IllegalArgumentException.class, () -> limit("7").duration("--limit"));
+        assertEquals(Optional.of(2L << 30), limit("2GiB").size("--max-age"));
+        assertEquals(Optional.of(Duration.ofDays(7)), limit("7d").duration("--max-age"));
+        assertThrows(IllegalArgumentException.class, () -> limit("7").size("--max-age"));
+        assertThrows(IllegalArgumentException.class, () -> limit("7").duration("--max-age"));
     }
 
     private static OutboxArguments limit(final String value) {
-        return OutboxArguments.parse(List.of("outbox", "run", "--limit", value), List.of(), List.of("--limit"));
+        return OutboxArguments.parse(words("outbox", "status", "--max-age", value));
+    }
+
+    private static List<byte[]> words(final String... texts) {
+        return Stream.of(texts)
+                .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                .toList();
     }
 }
