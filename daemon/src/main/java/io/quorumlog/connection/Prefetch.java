@@ -15,6 +15,7 @@ public final class Prefetch {
     public static Outcome run(final Handler handler, final Request request, final CommandContext context) {
         final DiskReads reads = context.node().reads();
         context.diskWait().cancel();
+        assert context.streams().endSelection();
         final boolean wasDeferring = reads.beginStep();
         try {
             return handler.prefetch(request, context.call()) ? Outcome.TAKEN : Outcome.YIELD;
@@ -28,6 +29,7 @@ public final class Prefetch {
 
     /** Polls a blocking command with deferred reads. A poll that has changed something must catch {@link ReadPending} itself. */
     public static Result poll(final Result.Blocking command, final Result result, final CommandContext context) {
+        assert context.streams().endSelection();
         if (!context.diskWait().run(() -> command.poll(result))) {
             return result.outcome(Outcome.AFTER_DISK_READ);
         }

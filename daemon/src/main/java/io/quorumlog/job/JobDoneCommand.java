@@ -83,11 +83,9 @@ final class JobDoneCommand extends JobWriteCommand {
 
     private boolean isPending(final Request request) {
         final Groups groups = streams.groups();
-        return selectGroup(request) && groups.writer().isPendingFor(owner.consumer(groups), id);
-    }
-
-    private boolean selectGroup(final Request request) {
-        return streams.find(view(request, 1)) && streams.groups().select(view(request, GROUP_AT));
+        return streams.find(view(request, 1))
+                && groups.select(view(request, GROUP_AT))
+                && groups.writer().isPendingFor(owner.consumer(groups), id);
     }
 
     private Result finish(final Request request, final @Nullable JobOutcome outcome, final Result result) {
@@ -101,7 +99,6 @@ final class JobDoneCommand extends JobWriteCommand {
         final int bytes = writer.acknowledgeBytes(1);
         final boolean isAccepted = outcome == null ? streams.writer().reserve(bytes) : outcome.store(bytes);
         if (isAccepted) {
-            selectGroup(request);
             writer.useReserved(bytes);
             writer.finish(id);
             writer.store();

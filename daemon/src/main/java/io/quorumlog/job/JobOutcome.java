@@ -119,6 +119,10 @@ final class JobOutcome {
      * @param otherBytes reserved in the same batch, for ending the job
      */
     boolean store(final int otherBytes) {
+        return streams.keepingSelection(() -> addToOutcomes(otherBytes));
+    }
+
+    private boolean addToOutcomes(final int otherBytes) {
         if (streams.writer().admitsOptionalChange()) {
             addHistory();
         }

@@ -490,6 +490,7 @@ public final class Replica implements ReplicaPort {
         // first.
         table.onIteration();
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
+            assert streams.endSelection();
             tasks.get(i).onIteration(nowNs);
         }
         marks.fire(nowNs);

@@ -98,12 +98,11 @@ public final class Protection {
 
     /**
      * Returns why the selected stream can't become protected, or null. No setting may reach a protected stream, so that the leader's
-     * background tasks need no check. It searches all groups and schedules, and the stream stays selected.
+     * background tasks need no check. It searches all groups and schedules.
      */
     public static @Nullable CommandError obstacle(final Streams streams) {
         final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
-        final String reason = otherWriter(name, streams);
-        streams.find(name);
+        final String reason = streams.keepingSelection(() -> otherWriter(name, streams));
         return reason == null ? null : cannotProtect(name.byteArray(), reason);
     }
 

@@ -96,7 +96,7 @@ public final class IdmpRows {
 
     /** Reads the stream's settings, and returns whether it has a row for them. */
     public boolean readSettings() {
-        return readSettings(stream.number);
+        return readSettings(stream.number());
     }
 
     boolean readSettings(final long streamNumber) {
@@ -137,7 +137,7 @@ public final class IdmpRows {
         if (newSeconds != seconds || guaranteed(newMaxIds) != guaranteed(maxIds)) {
             deleteOfStream();
         }
-        putSettingsKey(stream.number);
+        putSettingsKey(stream.number());
         buffer.putInt(SETTINGS_KEY_LENGTH, newSeconds, LITTLE_ENDIAN);
         buffer.putInt(
                 SETTINGS_KEY_LENGTH + Integer.BYTES,
@@ -147,7 +147,7 @@ public final class IdmpRows {
     }
 
     void deleteOfStream() {
-        putSettingsKey(stream.number);
+        putSettingsKey(stream.number());
         clear(TYPE, SETTINGS_KEY_LENGTH);
         clear(EXTRA_TYPE, SETTINGS_KEY_LENGTH);
     }
@@ -237,7 +237,7 @@ public final class IdmpRows {
     }
 
     private void putIdKey(final DirectBuffer token) {
-        putSettingsKey(stream.number);
+        putSettingsKey(stream.number());
         buffer.putBytes(SETTINGS_KEY_LENGTH, token, 0, PRODUCER_LENGTH + HASH_LENGTH);
     }
 

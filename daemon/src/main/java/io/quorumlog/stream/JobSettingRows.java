@@ -61,7 +61,7 @@ public final class JobSettingRows {
     }
 
     private boolean isOn() {
-        return count() > 0 && rows.find(key(TYPE, stream.number), 0, KEY_LENGTH, row);
+        return count() > 0 && rows.find(key(TYPE, stream.number()), 0, KEY_LENGTH, row);
     }
 
     /** Those of the selected stream; null if JOBS is off. */

@@ -55,7 +55,7 @@ public final class PolicyRows {
 
     /** Of the selected stream. */
     public CountLimit countLimit() {
-        if (!findTrimAcked(stream.number)) {
+        if (!findTrimAcked(stream.number())) {
             return CountLimit.NONE;
         }
         return new CountLimit(
@@ -71,7 +71,7 @@ public final class PolicyRows {
     }
 
     public void putCountLimit(final CountLimit limit) {
-        findTrimAcked(stream.number);
+        findTrimAcked(stream.number());
         buffer.putLong(KEY_LENGTH, limit.kept(), ByteOrder.LITTLE_ENDIAN);
         buffer.putByte(KEY_LENGTH + Long.BYTES, KEEP_LAST_FLAG);
         switch (limit.kind()) {

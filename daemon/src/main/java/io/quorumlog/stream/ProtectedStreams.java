@@ -47,7 +47,7 @@ public final class ProtectedStreams {
 
     /** Whether the selected stream is protected. */
     public boolean isOn() {
-        return stream.number != 0 && contains(stream.buffer, StreamRow.NAME_OFFSET, stream.nameLength());
+        return stream.number() != 0 && contains(stream.buffer, StreamRow.NAME_OFFSET, stream.nameLength());
     }
 
     /** Returns the name of a protected stream. There must be one. */

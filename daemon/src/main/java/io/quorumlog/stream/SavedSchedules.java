@@ -97,13 +97,7 @@ public final class SavedSchedules {
     /** Whether a schedule is saved, and the stream that it leads to exists. */
     public boolean hasTarget() {
         final Schedule schedule = schedule();
-        if (schedule == null) {
-            return false;
-        }
-        final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
-        final boolean hasTarget = streams.find(schedule.target());
-        streams.find(name);
-        return hasTarget;
+        return schedule != null && streams.keepingSelection(() -> streams.find(schedule.target()));
     }
 
     /** Whether any saved schedule leads to a stream. It visits them all. */

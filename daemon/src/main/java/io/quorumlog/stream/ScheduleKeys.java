@@ -64,23 +64,23 @@ public final class ScheduleKeys {
 
     private UnsafeBuffer rowKey(final ScheduleKey key) {
         key.write(buffer, PREFIX_LENGTH);
-        return prefix(stream.number, buffer);
+        return prefix(stream.number(), buffer);
     }
 
     boolean hasField() {
-        prefix(stream.number, buffer).putByte(0, FIELD_TYPE);
+        prefix(stream.number(), buffer).putByte(0, FIELD_TYPE);
         if (rows.count(FIELD_TYPE) == 0) {
             return false;
         }
-        final int slot = Hashing.hash(stream.number, CACHE_SLOTS - 1);
+        final int slot = Hashing.hash(stream.number(), CACHE_SLOTS - 1);
         final long version = rows.version(FIELD_TYPE);
-        if (streamsWithoutField[slot] == stream.number && checkedVersions[slot] == version) {
+        if (streamsWithoutField[slot] == stream.number() && checkedVersions[slot] == version) {
             return false;
         }
         if (rows.find(buffer, 0, PREFIX_LENGTH, row)) {
             return true;
         }
-        streamsWithoutField[slot] = stream.number;
+        streamsWithoutField[slot] = stream.number();
         checkedVersions[slot] = version;
         return false;
     }
@@ -120,7 +120,7 @@ public final class ScheduleKeys {
     /** The next row in the order of the hashes, or the first one; null if there is none. */
     public ScheduleRows.@Nullable Entry after(final @Nullable ScheduleKey key) {
         final boolean exists = key == null
-                ? rows.findAfter(prefix(stream.number, buffer), 0, PREFIX_LENGTH, row)
+                ? rows.findAfter(prefix(stream.number(), buffer), 0, PREFIX_LENGTH, row)
                 : rows.findAfter(rowKey(key), 0, KEY_LENGTH, row);
         return exists && ScheduleRows.hasPrefix(row, buffer) ? decode(row) : null;
     }

@@ -136,6 +136,7 @@ public final class ScheduleRows {
 
     // A stream that had no schedule at this version of the table.
     private long ordinaryNumber;
+    private long loadedStream;
     private long ordinaryVersion = -1;
 
     public ScheduleRows(final RowMap rows, final Proposer proposer, final Streams streams) {
@@ -204,6 +205,7 @@ public final class ScheduleRows {
         if (!isOn()) {
             return false;
         }
+        loadedStream = streams.row().number;
         lastRead.set(number(0), number(1));
         entries = number(2);
         errors = number(3);
@@ -211,6 +213,11 @@ public final class ScheduleRows {
         // Version 0.5 counts all errors that have ever occurred.
         errors = errors == 0 || after(Entry.BEFORE_HELD) == null ? 0 : errors;
         return true;
+    }
+
+    /** Whether the state is that of the selected stream. */
+    boolean isLoaded() {
+        return loadedStream != 0 && loadedStream == streams.row().number;
     }
 
     private long number(final int position) {
@@ -362,6 +369,7 @@ public final class ScheduleRows {
                 clear(streams.row().number);
             }
             keys.setField(keyField);
+            loadedStream = streams.row().number;
             lastRead.set(0, 0);
             lastAtStart.set(streams.row().lastId());
             entries = 0;
@@ -429,6 +437,7 @@ public final class ScheduleRows {
     /** Must follow {@link #add} and {@link #remove} in the same batch. */
     public void store() {
         Invariant.check(isOn(), "a schedule has no settings");
+        assert isLoaded() : "the schedule's state is that of another stream than the selected one";
         encodeState(0);
         proposer.patch(row, buffer, STATE_LENGTH);
     }

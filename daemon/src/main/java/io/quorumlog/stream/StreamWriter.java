@@ -233,7 +233,7 @@ public final class StreamWriter {
     }
 
     private void append(final StreamId id, final int payloadLength, final boolean impliesRow) {
-        if (stream.number == 0) {
+        if (stream.number() == 0) {
             saved.forget();
         }
         MessageEntry.encodeHeader(message, id.ms(), id.sequence(), stream.nameLength());
@@ -299,7 +299,7 @@ public final class StreamWriter {
     }
 
     public void store() {
-
+        assert stream.isSelected();
         proposer.put(stream.buffer, stream.keyLength, stream.encodeValue());
     }
 

@@ -1262,6 +1262,14 @@ enum SourceDefect implements KnownMistake {
             "stream/queue/DeadLetter.java",
             ".add(id, index, bytes + recordBytes);",
             "!= null && streams.writer().reserve(bytes + recordBytes) ? null : MessageCopy.Obstacle.NOT_ACCEPTED;"),
+    COPY_THAT_LEAVES_ITS_TARGET_SELECTED(
+            "63",
+            "a message is acknowledged while its dead-letter stream is selected",
+            Mix.of(POLICIES),
+            Set.of(Frames.OWN_CHECK),
+            "stream/queue/MessageCopy.java",
+            "streams.keepingSelection(() -> addToTarget(id, index, otherBytes))",
+            "addToTarget(id, index, otherBytes)"),
     DEAD_LETTER_ONE_DELIVERY_EARLY(
             "63",
             "a message does not get its last delivery",
@@ -1958,6 +1966,14 @@ enum SourceDefect implements KnownMistake {
             "job/Submission.java",
             "job.state() == JobState.CANCELED",
             "false"),
+    OUTCOME_THAT_LEAVES_ITS_STREAM_SELECTED(
+            "71",
+            "a job is acknowledged while its outcome stream is selected",
+            Mix.of(TRACKED_JOBS),
+            Set.of(Frames.OWN_CHECK),
+            "job/JobOutcome.java",
+            "streams.keepingSelection(() -> addToOutcomes(otherBytes))",
+            "addToOutcomes(otherBytes)"),
     PROGRESS_THAT_DIES_WITH_ITS_JOB(
             "71",
             "a dead job loses its progress",

@@ -32,7 +32,6 @@ final class GroupInfo {
 
     private final Streams streams;
     private final Groups groups;
-    private final GroupRow group;
 
     private final ReplyPlan out;
     private final Replies replies;
@@ -45,7 +44,6 @@ final class GroupInfo {
         this.backlogLags = backlogLags;
         this.streams = streams;
         groups = streams.groups();
-        group = groups.row();
 
         this.out = out;
         replies = out.replies;
@@ -67,9 +65,9 @@ final class GroupInfo {
     ReplyPlan groups() {
         replies.arrayHeader(groups.count());
         for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
-            begin(6, group.name(), replies);
-            replies.field("consumers", group.consumers());
-            replies.field("pending", group.pending());
+            begin(6, groups.row().name(), replies);
+            replies.field("consumers", groups.row().consumers());
+            replies.field("pending", groups.row().pending());
             position();
         }
         return out;
@@ -77,10 +75,10 @@ final class GroupInfo {
 
     /** Of the selected group. */
     ReplyPlan consumers() {
-        if (!out.expect(group.consumers())) {
+        if (!out.expect(groups.row().consumers())) {
             return out;
         }
-        replies.arrayHeader((int) group.consumers());
+        replies.arrayHeader((int) groups.row().consumers());
         final ConsumerList list = groups.consumers(0);
         final ByteBuffer scratch = ByteBuffer.allocate(
                 Math.min(list.size(), CONSUMERS_PER_PART) * (Groups.MAX_NAME_LENGTH + 3 * Long.BYTES));
@@ -145,7 +143,7 @@ final class GroupInfo {
     ReplyPlan full(final long most) {
         replies.arrayHeader(groups.count());
         for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
-            begin(7, group.name(), replies);
+            begin(7, groups.row().name(), replies);
             position();
             pendingOfGroup(most);
             fullConsumers(most);
@@ -161,21 +159,26 @@ final class GroupInfo {
 
     private void position() {
         replies.bulk("last-delivered-id");
-        replies.id(group.lastId());
+        replies.id(groups.row().lastId());
         replies.bulk("entries-read");
-        if (group.entriesRead() == GroupRow.UNKNOWN_ENTRIES_READ) {
+        if (groups.row().entriesRead() == GroupRow.UNKNOWN_ENTRIES_READ) {
             replies.nullBulk();
         } else {
-            replies.integer(group.entriesRead());
+            replies.integer(groups.row().entriesRead());
         }
         replies.bulk("lag");
-        final Long known = backlogLags.get(group.number);
+        final Long known = backlogLags.get(groups.row().number);
         if (known != null) {
             replies.integer(known);
-        } else if (streams.tree().hasAfter(group.lastId())) {
+        } else if (streams.tree().hasAfter(groups.row().lastId())) {
             final boolean isFirst = snapshot == null;
             snapshot = snapshot == null ? streams.snapshot() : snapshot;
-            new GroupLag(snapshot, isFirst, group.lastId().ms(), group.lastId().sequence()).addTo(out);
+            new GroupLag(
+                            snapshot,
+                            isFirst,
+                            groups.row().lastId().ms(),
+                            groups.row().lastId().sequence())
+                    .addTo(out);
         } else {
             replies.integer(0);
         }
@@ -193,7 +196,9 @@ final class GroupInfo {
         final PendingCursor pending = groups.pending();
         final ConsumerNames names = new ConsumerNames(groups);
         pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
-        for (int left = beginPending(group.pending(), most); left > 0 && out.mayContinue(); left--, pending.next()) {
+        for (int left = beginPending(groups.row().pending(), most);
+                left > 0 && out.mayContinue();
+                left--, pending.next()) {
             replies.arrayHeader(4);
             replies.id(pending.id());
             names.write(pending.consumer(), replies);
@@ -203,12 +208,12 @@ final class GroupInfo {
     }
 
     private void fullConsumers(final long most) {
-        if (!out.expect(group.consumers())) {
+        if (!out.expect(groups.row().consumers())) {
             return;
         }
         final Map<Long, List<Delivery>> deliveries = oldestByConsumer(most);
         replies.bulk("consumers");
-        replies.arrayHeader((int) group.consumers());
+        replies.arrayHeader((int) groups.row().consumers());
         for (ConsumerList consumer = groups.consumers(0); consumer.next() && !out.isOverfull(); ) {
             begin(4, consumer.name(), replies);
             replies.field("seen-time", consumer.seenMs());

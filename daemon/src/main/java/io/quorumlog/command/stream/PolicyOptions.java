@@ -150,8 +150,6 @@ public final class PolicyOptions {
         if (target != null && MessageCopy.leadsTo(new UnsafeBuffer(target), new UnsafeBuffer(key), streams)) {
             return result.error("ERR this DEADLETTER would form a cycle: its messages could return to the same stream");
         }
-        streams.find(new UnsafeBuffer(key));
-        Lookups.selectGroup(request, 3, streams);
         call.wakeReaders(key);
         return result.ok()
                 .changed(Lookups.audited(streams.operations().setPolicy(policy, target, orderField), request, call));

@@ -12,7 +12,6 @@ import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.queue.ScheduleCursor;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** What a key names in the selected stream's schedule, and the plan to delete that message. It is made while reads may wait. */
@@ -49,11 +48,8 @@ public final class Replacement {
         if (old == null || streams.jobs().count() == 0) {
             return false;
         }
-        final UnsafeBuffer name = new UnsafeBuffer(streams.row().name());
-        final boolean hasTarget = streams.find(schedule.target());
-        final long queue = streams.row().number;
-        streams.find(name);
-        if (!hasTarget) {
+        final long queue = streams.keepingSelection(() -> streams.find(schedule.target()) ? streams.row().number : 0);
+        if (queue == 0) {
             return false;
         }
         final JobRows jobs = streams.jobs();

@@ -38,6 +38,6 @@ public final class DeletionMarks {
     }
 
     private GroupKey key(final StreamId id) {
-        return key.begin(TYPE, stream.number).add(id.ms()).add(id.sequence());
+        return key.begin(TYPE, stream.number()).add(id.ms()).add(id.sequence());
     }
 }

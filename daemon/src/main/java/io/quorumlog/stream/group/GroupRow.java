@@ -1,6 +1,7 @@
 package io.quorumlog.stream.group;
 
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
@@ -89,6 +90,9 @@ public final class GroupRow {
     public final GroupKey key;
     public long streamNumber;
 
+    /** Only assertions set it, so it stays false in production. */
+    boolean isUnselected;
+
     public GroupRow(final RowMap rows) {
         key = new GroupKey(rows);
         counter = new PendingCursor(rows, this);
@@ -96,6 +100,17 @@ public final class GroupRow {
 
     public byte[] name() {
         return Arrays.copyOfRange(key.buffer.byteArray(), GroupKey.OF_STREAM, key.length);
+    }
+
+    /** For assertions. It fails unless this request or task has selected the group, and the selected stream is the group's own. */
+    boolean isSelectedIn(final StreamRow stream) {
+        Invariant.check(!isUnselected, "no group is selected");
+        Invariant.check(
+                streamNumber == stream.number(),
+                "the selected group belongs to another stream (its own, selected)",
+                streamNumber,
+                stream.number);
+        return true;
     }
 
     /** Whether handlers of dead jobs read in this group. Operators delete its messages on purpose, so that is no loss. */

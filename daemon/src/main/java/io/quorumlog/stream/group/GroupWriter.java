@@ -227,7 +227,8 @@ public final class GroupWriter {
     /** Creates and selects a group that does not exist. {@link #moveTo} must follow. */
     public void create(final DirectBuffer name, final int offset, final int length) {
         group.key.begin(GroupKey.GROUP, stream.number).add(name, offset, length);
-        group.streamNumber = stream.number;
+        group.streamNumber = stream.number();
+        group.isUnselected = false;
         group.number = newNumber();
         group.clearCounts();
         group.consumers = 0;
@@ -324,6 +325,7 @@ public final class GroupWriter {
     }
 
     public void store() {
+        assert group.isSelectedIn(stream);
         editor.flush();
         storeLoser();
         if (isConsumerActive) {

@@ -47,6 +47,9 @@ public final class Groups {
     private Runnable beforeSearch = () -> {};
     private long wallMs;
 
+    /** Only assertions read it. */
+    private boolean isWithoutStream;
+
     public Groups(
             final ReplicaLog log,
             final RowMap rows,
@@ -186,7 +189,7 @@ public final class Groups {
     public List<UnsafeBuffer> limitedWithPending() {
         List<UnsafeBuffer> names = List.of();
         for (boolean has = total() > 0
-                        && visited.key.begin(GroupKey.GROUP, stream.number).findFrom();
+                        && visited.key.begin(GroupKey.GROUP, stream.number()).findFrom();
                 has;
                 has = visited.key.next()) {
             if (visited.isFoundLimitedWithPending()) {
@@ -221,7 +224,7 @@ public final class Groups {
 
     /** Whether the selected stream has a group. It does not change the selection. */
     public boolean hasAny() {
-        return probe.begin(GroupKey.GROUP, stream.number).findFrom();
+        return probe.begin(GroupKey.GROUP, stream.number()).findFrom();
     }
 
     /** Whether a message of the selected group has waited under ORDERBY, and has not been delivered since. */
@@ -275,7 +278,7 @@ public final class Groups {
     /** The number of the selected stream's groups. */
     public int count() {
         int count = 0;
-        for (boolean has = probe.begin(GroupKey.GROUP, stream.number).findFrom(); has; has = probe.next()) {
+        for (boolean has = probe.begin(GroupKey.GROUP, stream.number()).findFrom(); has; has = probe.next()) {
             count++;
         }
         return count;
@@ -285,14 +288,14 @@ public final class Groups {
     public boolean select(final DirectBuffer name, final int offset, final int length) {
         return length <= MAX_NAME_LENGTH
                 && adopt(group.key
-                        .begin(GroupKey.GROUP, stream.number)
+                        .begin(GroupKey.GROUP, stream.number())
                         .add(name, offset, length)
                         .find());
     }
 
     /** Selects the first group in the order of names. Returns false if there is none. */
     public boolean first() {
-        return adopt(group.key.begin(GroupKey.GROUP, stream.number).findFrom());
+        return adopt(group.key.begin(GroupKey.GROUP, stream.number()).findFrom());
     }
 
     /** Selects the next group. Returns false if there is none. */
@@ -302,8 +305,9 @@ public final class Groups {
 
     private boolean adopt(final boolean isFound) {
         writer.reset();
+        assert noteSelected(isFound);
         if (isFound) {
-            group.streamNumber = stream.number;
+            group.streamNumber = stream.number();
             group.key.adopt();
             group.decodeValue();
         }
@@ -313,7 +317,21 @@ public final class Groups {
     /** Selects the group in a row of the table, without its stream. Only its pending messages may then be changed. */
     public void selectRow(final Row found) {
         writer.reset();
+        assert noteSelected(false);
+        isWithoutStream = true;
         group.decode(found);
+    }
+
+    /** The name of the group that was selected last, unless that belongs to another stream than the selected one. */
+    public @Nullable UnsafeBuffer selectedName() {
+        return stream.number() != 0 && group.streamNumber == stream.number ? new UnsafeBuffer(group.name()) : null;
+    }
+
+    /** For assertions. Returns true. */
+    public boolean noteSelected(final boolean isSelected) {
+        group.isUnselected = !isSelected;
+        isWithoutStream = false;
+        return true;
     }
 
     /** Whether a message that is deleted by its ID needs one of the {@link DeletionMarks}. Changes the selected group. */
@@ -334,6 +352,7 @@ public final class Groups {
     }
 
     public GroupRow row() {
+        assert isWithoutStream || group.isSelectedIn(stream);
         return group;
     }
 

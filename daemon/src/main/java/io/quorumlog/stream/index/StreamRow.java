@@ -2,6 +2,7 @@ package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowKind;
 import io.quorumlog.table.RowMap;
@@ -63,7 +64,28 @@ public final class StreamRow {
 
     private final Varints input = new Varints();
 
+    /** Only assertions set it, so it stays false in production. */
+    private boolean isUnselected;
+
     public StreamRow() {}
+
+    /** The {@link #number}, for code that needs a selected stream. */
+    public long number() {
+        assert isSelected();
+        return number;
+    }
+
+    /** For assertions. It fails if the row is left over from another request or task. */
+    public boolean isSelected() {
+        Invariant.check(!isUnselected, "no stream is selected");
+        return true;
+    }
+
+    /** For assertions. Returns true. */
+    public boolean noteSelected(final boolean isSelected) {
+        isUnselected = !isSelected;
+        return true;
+    }
 
     /** The highest ID that was ever added, unless XSETID has changed it. Callers must not modify it. */
     public StreamId lastId() {

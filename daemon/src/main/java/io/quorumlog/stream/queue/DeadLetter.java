@@ -49,7 +49,7 @@ public final class DeadLetter {
         target = new UnsafeBuffer(Objects.requireNonNull(streams.groups().deadLetterStream()));
     }
 
-    /** Returns null if it is done. The stream and the group stay selected. */
+    /** Returns null if it is done. */
     public MessageCopy.@Nullable Obstacle move(final StreamId id, final long index, final long deliveries) {
         final int bytes = streams.groups().writer().acknowledgeBytes(1);
         final int recordBytes = failures == null ? 0 : failures.bytes(1);
@@ -58,8 +58,6 @@ public final class DeadLetter {
                 .movingJobTo(tracksJobs() ? JobPlace.DEAD : null)
                 .with(encoded(added), added.size())
                 .add(id, index, bytes + recordBytes);
-        streams.find(source);
-        streams.groups().select(group);
         if (obstacle == null) {
             final GroupWriter writer = streams.groups().writer();
             writer.useReserved(bytes);

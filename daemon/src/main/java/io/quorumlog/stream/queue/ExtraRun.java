@@ -4,7 +4,6 @@ import io.quorumlog.stream.Schedule;
 import io.quorumlog.stream.ScheduleRows;
 import io.quorumlog.stream.Streams;
 import java.util.Objects;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A run of a recurring message outside its times. It counts as the rule's last run, but changes neither its next time nor its skips. */
@@ -12,7 +11,6 @@ public final class ExtraRun {
     private final Streams streams;
     private final ScheduleRows.Entry rule;
     private final ScheduledTime time;
-    private final UnsafeBuffer source;
     private final Schedule settings;
     private final RunOverlap overlap;
 
@@ -21,7 +19,6 @@ public final class ExtraRun {
         this.streams = streams;
         this.rule = rule;
         this.time = time;
-        source = new UnsafeBuffer(streams.row().name());
         settings = Objects.requireNonNull(streams.schedules().settings());
         overlap = new RunOverlap(streams, () -> {});
     }
@@ -38,11 +35,9 @@ public final class ExtraRun {
      * @param index of the rule's message, which is in memory
      */
     public MessageCopy.@Nullable Obstacle add(final long index) {
-        streams.find(source);
         final MessageCopy copy = new MessageCopy(streams, settings.target()).ofRun(settings.field(), streams.nowMs());
         final MessageCopy.Obstacle obstacle = copy.add(rule.id(), index, ScheduleRows.CHANGE_BYTES);
         if (obstacle == null) {
-            streams.find(source);
             final ScheduleRows schedule = streams.schedules();
             schedule.load();
             schedule.add(overlap.afterRun(rule, copy));

@@ -22,10 +22,13 @@ final class RunOverlap {
         groups = streams.groups();
     }
 
-    /** It may select the target, and wait for the disk. */
+    /** It may wait for the disk. */
     boolean skips(final Mode mode, final LastRun last, final DirectBuffer target) {
-        return mode != Mode.EVERY_RUN
-                && streams.select(target, 0, target.capacity())
+        return mode != Mode.EVERY_RUN && streams.keepingSelection(() -> isOpenIn(target, last, mode));
+    }
+
+    private boolean isOpenIn(final DirectBuffer target, final LastRun last, final Mode mode) {
+        return streams.select(target, 0, target.capacity())
                 && streams.row().number == last.streamNumber()
                 && groups.hasAny()
                 && isOpenInAllGroups(last.id(), mode)
