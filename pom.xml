@@ -162,57 +162,57 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-jobs</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-seeds</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-codec</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-tls</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-fake-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-postgres-fixture</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-processes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.quorumlog</groupId>
+        <groupId>${project.groupId}</groupId>
         <artifactId>quorumlog-daemon</artifactId>
         <version>${project.version}</version>
       </dependency>

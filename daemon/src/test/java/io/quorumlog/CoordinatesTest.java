@@ -43,6 +43,15 @@ class CoordinatesTest {
         assertEquals(List.of(String.join(":", expected)), found("implementation\\(\"(.*)\"\\)", page));
     }
 
+    /** JitPack renames the group in a module's dependencies, but not in the parent's managed ones. */
+    @Test
+    void managedModulesFollowARenamedGroup() {
+        final String managed = found("(?s)<dependencyManagement>(.*?)</dependencyManagement>", rootPom)
+                .getFirst();
+
+        assertFalse(managed.contains("<groupId>io.quorumlog<"), "write ${project.groupId} in dependencyManagement");
+    }
+
     /** JitPack does not build the modules of the profiles. */
     private Path moduleOf(final String artifact) throws IOException {
         for (final String module :
