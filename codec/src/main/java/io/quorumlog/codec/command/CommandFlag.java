@@ -52,7 +52,5 @@ public enum CommandFlag {
     /** It needs the newest feature level, which the client's own node checks, so that no older leader gets it. */
     NEEDS_NEWEST_LEVEL,
     /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. */
-    AS_IN_REDIS,
-    /** The CLI completes and suggests it. */
-    IN_CLI
+    AS_IN_REDIS
 }
