@@ -45,8 +45,8 @@ create_class_archive() {
     done
     if grep -q "/$2\( \|$\)" "$prefix.list"; then
         rm -f "$prefix"-*.jsa "$prefix".new
-        # Java may be in the middle of the last line.
-        sed '$d' "$prefix.list" >"$prefix.classes"
+        # Java may be in the middle of the last line. The archive omits picocli's classes if their constant pools are resolved.
+        sed -e '$d' -e '/^@cp picocli\//d' "$prefix.list" >"$prefix.classes"
         JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' nice "$java" -XX:+UseSerialGC -XX:-UsePerfData -Xmx64m -Xshare:dump \
             "-XX:SharedClassListFile=$prefix.classes" "-XX:SharedArchiveFile=$prefix.new" -cp "$1" || return
         # Java does not check the content, so a power loss must not leave a part of it.

@@ -64,6 +64,7 @@ final class ArchiveClasses {
                 listNode(script, classes, directory);
             }
             addOwn(jar, classes);
+            keepPicocliUnlinked(classes);
             // The images write their archives from this list, with their own Java.
             Files.copy(classes, archive.resolveSibling("loaded-classes.txt"), StandardCopyOption.REPLACE_EXISTING);
             write(jar, classes, archive, directory);
@@ -116,6 +117,14 @@ final class ArchiveClasses {
         } finally {
             node.destroyForcibly();
         }
+    }
+
+    /** Resolving a constant pool links its class, and the archive then omits a class from before Java 6. */
+    private static void keepPicocliUnlinked(final Path classes) throws IOException {
+        final List<String> lines = Files.readAllLines(classes);
+        Files.write(
+                classes,
+                lines.stream().filter(line -> !line.startsWith("@cp picocli/")).toList());
     }
 
     /** Ours, and what the short run does not meet: standard input, and peers that refuse or reset a connection. */
