@@ -85,6 +85,7 @@
     <picocli.version>4.7.7</picocli.version>
     <checker-qual.version>4.5.0</checker-qual.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-framework.version>7.1.1</spring-framework.version>
@@ -240,6 +241,16 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-text</artifactId>
         <version>${commons-text.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus-metrics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus-metrics.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.marianobarrios</groupId>

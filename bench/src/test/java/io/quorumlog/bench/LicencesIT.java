@@ -35,6 +35,8 @@ final class LicencesIT {
             new Licence("com/fasterxml/jackson/core/", "META-INF/FastDoubleParser-LICENSE", "MIT License"),
             new Licence("com/fasterxml/jackson/core/", "META-INF/Schubfach-LICENSE", "Raffaello Giulietti"),
             new Licence("com/kenai/jffi/", APACHE, "Apache License"),
+            new Licence("io/prometheus/", APACHE, "Apache License"),
+            new Licence("io/prometheus/", "META-INF/NOTICE", "The Prometheus Authors"),
             new Licence("io/quorumlog/", APACHE, "Apache License"),
             new Licence("jni/", "META-INF/licenses/libffi.txt", "Anthony Green"),
             new Licence("joptsimple/", "META-INF/licenses/jopt-simple.txt", "Paul R. Holser"),

@@ -2,7 +2,8 @@ package io.quorumlog.metrics;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.math.BigDecimal;
+import java.util.stream.DoubleStream;
+import java.util.stream.LongStream;
 
 /**
  * Counts durations by their length. One thread writes; any thread may {@link #copy}. Recording neither allocates nor
@@ -66,14 +67,11 @@ public final class Histogram {
         return new Copy(copied, (double) SUM.getOpaque(this));
     }
 
-    /** How many bounded buckets there are. */
-    static int bounds() {
-        return BOUNDS_NS.length;
-    }
-
-    /** Upper bound of a bucket in seconds, such as 0.00005 or 10. */
-    static String boundText(final int bucket) {
-        return BigDecimal.valueOf(BOUNDS_NS[bucket], 9).stripTrailingZeros().toPlainString();
+    /** The upper bound of each bucket in seconds. The last one is infinite. */
+    static double[] boundsSeconds() {
+        final DoubleStream finite = LongStream.of(BOUNDS_NS).mapToDouble(ns -> ns / 1e9);
+        return DoubleStream.concat(finite, DoubleStream.of(Double.POSITIVE_INFINITY))
+                .toArray();
     }
 
     /**

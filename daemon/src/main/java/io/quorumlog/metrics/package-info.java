@@ -1,6 +1,6 @@
 /**
- * What a node measures of itself, and the text in which it tells. {@link io.quorumlog.metrics.MetricsText} has every
- * metric's name.
+ * What a node measures of itself. {@link io.quorumlog.metrics.NodeCatalog} and the two other catalogs have every
+ * metric's name and help text.
  *
  * <p>Each {@link io.quorumlog.metrics.Histogram} has one writer: the event loop, or the flush thread. The loop measures
  * by turns, never by entries. Whoever makes the text asks the loop for its {@link io.quorumlog.metrics.Figures}, so

@@ -3,7 +3,7 @@ package io.quorumlog.metrics;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.stream.IntStream;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class HistogramTest {
@@ -53,13 +53,9 @@ class HistogramTest {
     }
 
     @Test
-    void boundsAreWrittenAsPeopleWriteThem() {
+    void boundsAreRoundNumbersOfSeconds() {
         assertEquals(
-                "0.00005 0.0001 0.0002 0.0005 0.001 0.002 0.005 0.01 0.02 0.05 0.1 0.2 0.5 1 2 5 10",
-                String.join(
-                        " ",
-                        IntStream.range(0, Histogram.bounds())
-                                .mapToObj(Histogram::boundText)
-                                .toList()));
+                "[5.0E-5, 1.0E-4, 2.0E-4, 5.0E-4, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, Infinity]",
+                Arrays.toString(Histogram.boundsSeconds()));
     }
 }

@@ -2,7 +2,9 @@ package io.quorumlog.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.node.monitor.MetricsText;
 import io.quorumlog.replica.Replica;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +18,7 @@ public final class MetricSamples {
 
     /** The name includes its labels, but not the prefix {@code quorumlog_}. */
     public static long value(final Replica replica, final String name) {
-        return Long.parseLong(Objects.requireNonNull(text(replica, name), name));
+        return new BigDecimal(Objects.requireNonNull(text(replica, name), name)).longValueExact();
     }
 
     /** Null if the replica has no such sample. */

@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.node.monitor.MetricsText;
+import io.quorumlog.request.RequestLimits;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.FailureFigures;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.JobFigures;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.ScheduleFigures;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,22 +45,22 @@ class MetricsTextTest {
     void leaderTellsOfItsFollowers() {
         final Map<String, String> samples = samples(text("leader", 3));
 
-        assertEquals("1", samples.get("quorumlog_role{role=\"leader\"}"));
-        assertEquals("0", samples.get("quorumlog_role{role=\"pre-candidate\"}"));
-        assertEquals("3", samples.get("quorumlog_members"));
-        assertEquals("2", samples.get("quorumlog_level"));
-        assertEquals("51", samples.get("quorumlog_first_index"));
-        assertEquals("41", samples.get("quorumlog_first_plain_index"));
-        assertEquals("2", samples.get("quorumlog_members_connected"));
-        assertEquals("1", samples.get("quorumlog_peer_connected{peer=\"2\"}"));
-        assertEquals("0", samples.get("quorumlog_peer_connected{peer=\"3\"}"));
-        assertEquals("102", samples.get("quorumlog_peer_match_index{peer=\"2\"}"));
+        assertEquals("1.0", samples.get("quorumlog_role{role=\"leader\"}"));
+        assertEquals("0.0", samples.get("quorumlog_role{role=\"pre-candidate\"}"));
+        assertEquals("3.0", samples.get("quorumlog_members"));
+        assertEquals("2.0", samples.get("quorumlog_level"));
+        assertEquals("51.0", samples.get("quorumlog_first_index"));
+        assertEquals("41.0", samples.get("quorumlog_first_plain_index"));
+        assertEquals("2.0", samples.get("quorumlog_members_connected"));
+        assertEquals("1.0", samples.get("quorumlog_peer_connected{peer=\"2\"}"));
+        assertEquals("0.0", samples.get("quorumlog_peer_connected{peer=\"3\"}"));
+        assertEquals("102.0", samples.get("quorumlog_peer_match_index{peer=\"2\"}"));
         assertEquals("0.012", samples.get("quorumlog_peer_last_contact_seconds{peer=\"2\"}"));
         assertEquals("2", samples.get("quorumlog_peer_acknowledge_duration_seconds_count{peer=\"2\"}"));
         assertEquals("1", samples.get("quorumlog_peer_acknowledge_duration_seconds_bucket{peer=\"3\",le=\"0.005\"}"));
-        assertEquals("3", samples.get("quorumlog_errors_total{code=\"UNCERTAIN\"}"));
+        assertEquals("3.0", samples.get("quorumlog_errors_total{code=\"UNCERTAIN\"}"));
         assertEquals(
-                "1", samples.get("quorumlog_node_info{node_id=\"1\",version=\"1 \\\"x\\\"\",durability=\"fsync\"}"));
+                "1.0", samples.get("quorumlog_node_info{durability=\"fsync\",node_id=\"1\",version=\"1 \\\"x\\\"\"}"));
         assertFalse(samples.keySet().stream().anyMatch(sample -> sample.contains("peer=\"1\"")));
     }
 
@@ -62,13 +69,13 @@ class MetricsTextTest {
         final Map<String, String> loaded = samples(text("leader", 3));
         final Map<String, String> loading = samples(text("follower", 3));
 
-        assertEquals("1", loaded.get("quorumlog_table_ready"));
-        assertEquals("12", loaded.get("quorumlog_streams"));
-        assertEquals("1300", loaded.get("quorumlog_table_bytes"));
-        assertEquals("15", loaded.get("quorumlog_stream_messages_added_total"));
-        assertEquals("16", loaded.get("quorumlog_clients_blocked"));
-        assertEquals("0", loading.get("quorumlog_table_ready"));
-        assertEquals("14000", loading.get("quorumlog_table_limit_bytes"));
+        assertEquals("1.0", loaded.get("quorumlog_table_ready"));
+        assertEquals("12.0", loaded.get("quorumlog_streams"));
+        assertEquals("1300.0", loaded.get("quorumlog_table_bytes"));
+        assertEquals("15.0", loaded.get("quorumlog_stream_messages_added_total"));
+        assertEquals("16.0", loaded.get("quorumlog_clients_blocked"));
+        assertEquals("0.0", loading.get("quorumlog_table_ready"));
+        assertEquals("14000.0", loading.get("quorumlog_table_limit_bytes"));
         assertFalse(loading.containsKey("quorumlog_streams") || loading.containsKey("quorumlog_table_bytes"));
     }
 
@@ -76,7 +83,7 @@ class MetricsTextTest {
     void whatOnlyALeaderKnowsIsLeftOutElsewhere() {
         final Map<String, String> samples = samples(text("follower", 3));
 
-        assertEquals("1", samples.get("quorumlog_peer_connected{peer=\"2\"}"));
+        assertEquals("1.0", samples.get("quorumlog_peer_connected{peer=\"2\"}"));
         assertFalse(samples.containsKey("quorumlog_peer_match_index{peer=\"2\"}"));
         assertFalse(samples.containsKey("quorumlog_peer_last_contact_seconds{peer=\"2\"}"));
     }
@@ -99,7 +106,7 @@ class MetricsTextTest {
                 StandardCharsets.UTF_8));
 
         assertEquals("12.5", samples.get("quorumlog_loop_stalled_seconds"));
-        assertEquals("9", samples.get("quorumlog_flushed_bytes_total"));
+        assertEquals("9.0", samples.get("quorumlog_flushed_bytes_total"));
         assertEquals("1.5", samples.get("process_cpu_seconds_total"));
         assertEquals("0.012", samples.get("jvm_gc_collection_seconds_sum{gc=\"Copy\"}"));
         assertFalse(samples.containsKey("quorumlog_term"));
@@ -107,10 +114,20 @@ class MetricsTextTest {
     }
 
     @Test
-    void textOfTheLargestClusterFitsAReply() {
-        final int length = text("leader", MembersEntry.MAX_MEMBERS).length();
+    void referenceExplainsExactlyTheMetricsThatALeaderCanHave() throws IOException {
+        final Path page = Path.of(System.getProperty("quorumlog.root"), "docs/reference/metrics.md");
 
-        assertTrue(length < ReplyOutput.MAX_CLAIM_BYTES, length + " bytes");
+        assertEquals(
+                matches("`((?:quorumlog|process|jvm)_\\w+)[{`]", Files.readString(page)),
+                matches("(?m)^# HELP (\\w+) [A-Z1].*\\.$", text("leader", 3, 0, groupsWithLongestNames())));
+    }
+
+    private static Set<String> matches(final String pattern, final String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Test
@@ -130,70 +147,81 @@ class MetricsTextTest {
                         new GroupLags.Pauses(2, List.of(new GroupLags.PausedGroup("s", "p", 7500)))));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
-        assertEquals("70", samples.get("quorumlog_groups"));
-        assertEquals("5", samples.get("quorumlog_group_waiting_messages{stream=\"s\",group=\"h\"}"));
+        assertEquals("70.0", samples.get("quorumlog_groups"));
+        assertEquals("5.0", samples.get("quorumlog_group_waiting_messages{group=\"h\",stream=\"s\"}"));
         assertEquals(
-                "6", samples.get("quorumlog_group_key_waiting_messages{stream=\"s\",group=\"g\",message_id=\"5-0\"}"));
-        assertEquals("2", samples.get("quorumlog_stream_overdue_seconds{stream=\"later\"}"));
-        assertEquals("900", samples.get("quorumlog_groups_lag_messages"));
-        assertEquals("80", samples.get("quorumlog_groups_pending_messages"));
-        final String labels = "{stream=\"a\\\"} 1\",group=\"\\\\xff\"}";
-        assertEquals("1", samples.get("quorumlog_group_deferred" + labels));
-        assertEquals("1", samples.get("quorumlog_group_held_up{stream=\"s\",group=\"g\"}"));
-        assertFalse(samples.containsKey("quorumlog_group_held_up{stream=\"s\",group=\"h\"}"));
-        assertEquals("9", samples.get("quorumlog_group_lag_messages" + labels));
-        assertEquals("8", samples.get("quorumlog_group_pending_messages" + labels));
-        assertEquals("0", samples(text("leader", 3)).get("quorumlog_groups"));
+                "6.0",
+                samples.get("quorumlog_group_key_waiting_messages{group=\"g\",message_id=\"5-0\",stream=\"s\"}"));
+        assertEquals("2.0", samples.get("quorumlog_stream_overdue_seconds{stream=\"later\"}"));
+        assertEquals("900.0", samples.get("quorumlog_groups_lag_messages"));
+        assertEquals("80.0", samples.get("quorumlog_groups_pending_messages"));
+        final String labels = "{group=\"\\\\xff\",stream=\"a\\\"} 1\"}";
+        assertEquals("1.0", samples.get("quorumlog_group_deferred" + labels));
+        assertEquals("1.0", samples.get("quorumlog_group_held_up{group=\"g\",stream=\"s\"}"));
+        assertFalse(samples.containsKey("quorumlog_group_held_up{group=\"h\",stream=\"s\"}"));
+        assertEquals("9.0", samples.get("quorumlog_group_lag_messages" + labels));
+        assertEquals("8.0", samples.get("quorumlog_group_pending_messages" + labels));
+        assertEquals("0.0", samples(text("leader", 3)).get("quorumlog_groups"));
         assertFalse(text("leader", 3).contains("\nquorumlog_group_"));
         assertFalse(text("follower", 3).contains("quorumlog_group"));
     }
 
     @Test
-    void longNamesLeaveRoomForFewerGroups() {
-        assertEquals(GroupLags.MAX_LISTED, listedGroups(70, 'x', false));
-        assertEquals(3, listedGroups(256, 0xff, false));
-        assertTrue(listedGroups(70, 'x', true) > GroupLags.MAX_LISTED / 2);
+    void everyListedGroupHasAllItsSeriesHoweverLongItsNamesAre() {
+        final String text = text("leader", MembersEntry.MAX_MEMBERS, 0, groupsWithLongestNames());
+
+        final Map<String, Long> series = samples(text).keySet().stream()
+                .filter(sample -> sample.startsWith("quorumlog_group_"))
+                .collect(Collectors.groupingBy(sample -> sample.split("\\{")[0], Collectors.counting()));
+        assertEquals(12, series.size());
+        series.forEach((name, count) -> assertEquals(
+                name.matches(".*(waiting|held_up|paused).*") ? GroupLags.MAX_WAITING_LISTED : GroupLags.MAX_LISTED,
+                count,
+                name));
+        assertTrue(text.length() < RequestLimits.SMALL.readBytes() / 2, text.length() + " bytes");
     }
 
-    private static long listedGroups(final int nameLength, final int filler, final boolean isDeferred) {
-        final byte[] name = new byte[nameLength];
-        Arrays.fill(name, (byte) filler);
+    /** The names differ only in one byte of invalid UTF-8, which decoding would turn into the same character. */
+    private static GroupLags groupsWithLongestNames() {
         final List<GroupLags.Group> groups = IntStream.range(0, GroupLags.MAX_LISTED)
                 .mapToObj(i -> new GroupLags.Group(
-                        GroupLags.text(name, nameLength),
-                        GroupLags.text(name, nameLength) + i,
-                        Long.MAX_VALUE,
-                        1,
-                        1,
-                        Long.MAX_VALUE,
-                        1,
-                        1,
-                        1,
-                        isDeferred))
+                        longestName(i), longestName(0), Long.MAX_VALUE, 1, 1, Long.MAX_VALUE, 1, 1, 1, true))
                 .toList();
-        final String text = text(
-                "leader",
-                MembersEntry.MAX_MEMBERS,
-                0,
-                new GroupLags(99, 1, 1, GroupLags.Trouble.NONE, groups, GroupLags.Waiting.NONE));
-        assertTrue(text.length() < 2 * ReplyOutput.MAX_CLAIM_BYTES, text.length() + " bytes");
-        return samples(text).keySet().stream()
-                .filter(sample -> sample.startsWith("quorumlog_group_lag_messages"))
-                .count();
+        final List<GroupLags.Group> few = groups.subList(0, GroupLags.MAX_WAITING_LISTED);
+        final List<GroupLags.WaitingGroup> waiting = few.stream()
+                .map(group -> new GroupLags.WaitingGroup(group.stream(), group.name(), 7, "5-0", 6, true))
+                .toList();
+        final List<GroupLags.PausedGroup> paused = few.stream()
+                .map(group -> new GroupLags.PausedGroup(group.stream(), group.name(), 7500))
+                .toList();
+        return new GroupLags(
+                99,
+                1,
+                1,
+                GroupLags.Trouble.NONE,
+                groups,
+                new GroupLags.Waiting(1, 1, waiting, new GroupLags.Pauses(1, paused)));
+    }
+
+    private static String longestName(final int number) {
+        final byte[] name = new byte[256];
+        Arrays.fill(name, (byte) 0xff);
+        name[0] = (byte) (0x80 + number);
+        return GroupLags.text(name, name.length);
     }
 
     @Test
     void learnersAreNotCountedAsVoters() {
         final Map<String, String> leader = samples(text("leader", 3, 2));
 
-        assertEquals("3", leader.get("quorumlog_members"));
-        assertEquals("2", leader.get("quorumlog_voters"));
-        assertEquals("1", leader.get("quorumlog_voters_connected"));
-        assertEquals("0", leader.get("quorumlog_learner"));
-        assertEquals("77", leader.get("quorumlog_membership_index"));
-        assertEquals("1", leader.get("quorumlog_peer_learner{peer=\"2\"}"));
-        assertEquals("0", leader.get("quorumlog_peer_learner{peer=\"3\"}"));
-        assertEquals("1", samples(text("follower", 3, 1)).get("quorumlog_learner"));
+        assertEquals("3.0", leader.get("quorumlog_members"));
+        assertEquals("2.0", leader.get("quorumlog_voters"));
+        assertEquals("1.0", leader.get("quorumlog_voters_connected"));
+        assertEquals("0.0", leader.get("quorumlog_learner"));
+        assertEquals("77.0", leader.get("quorumlog_membership_index"));
+        assertEquals("1.0", leader.get("quorumlog_peer_learner{peer=\"2\"}"));
+        assertEquals("0.0", leader.get("quorumlog_peer_learner{peer=\"3\"}"));
+        assertEquals("1.0", samples(text("follower", 3, 1)).get("quorumlog_learner"));
     }
 
     private static String text(final String role, final int members) {

@@ -5,14 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.request.RequestLimits;
 import io.quorumlog.status.ErrorCounts;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** METRICS: its text is written by another thread, and never kept for a client that does not read. */
+/** METRICS: its text is written by another thread, and sent in pieces within a memory limit. */
 class ClientSessionMetricsTest {
     private static final byte[] TEXT = "a 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final String REPLY = "$4\r\na 1\n\r\n";
+
+    private static final String LONG_TEXT = "a 1\n".repeat(RequestLimits.MIB / 4);
 
     private final FakeLog log = new FakeLog();
     private final FakeClient client = new FakeClient(FakeClient.sessions(log));
@@ -48,7 +55,7 @@ class ClientSessionMetricsTest {
         client.line("METRICS").turn();
         assertEquals(0, log.metricsAsked);
 
-        client.output.roomBelow = 1;
+        client.output.roomBelow = REPLY.length();
 
         assertEquals("", client.replies());
         assertEquals(REPLY, client.replies());
@@ -59,7 +66,7 @@ class ClientSessionMetricsTest {
         client.line("METRICS").turn();
         client.output.roomBelow = 0;
         client.turn();
-        client.output.roomBelow = 1;
+        client.output.roomBelow = REPLY.length();
         log.metrics = TEXT;
 
         assertEquals("", client.replies());
@@ -67,15 +74,37 @@ class ClientSessionMetricsTest {
         assertEquals(2, log.metricsAsked);
     }
 
-    @Test
-    void shortMemoryIsSaid() {
-        client.output.pieces = ReplyOutput.LEAST_ROOM_BYTES;
+    @ParameterizedTest
+    @ValueSource(ints = {ReplyOutput.LEAST_ROOM_BYTES, ReplyOutput.MAX_CLAIM_BYTES})
+    void longTextIsSentAsFastAsTheClientReads(final int pieceBytes) {
+        log.metrics = LONG_TEXT.getBytes(StandardCharsets.US_ASCII);
+        client.output.pieces = pieceBytes;
 
         client.line("METRICS", "PING");
 
-        final String replies = client.replies();
-        assertTrue(replies.startsWith("-ERR not enough memory for the metrics"), replies);
-        assertTrue(replies.endsWith("\r\n+PONG\r\n"), replies);
+        assertEquals("$" + LONG_TEXT.length() + "\r\n" + LONG_TEXT + "\r\n+PONG\r\n", client.allReplies());
+        assertTrue(client.output.largest <= client.output.roomBelow + pieceBytes, client.output.largest + " bytes");
+    }
+
+    @Test
+    void unsentTextsHaveAMemoryLimitUntilTheirClientsReadOrLeave() {
+        log.metrics = LONG_TEXT.getBytes(StandardCharsets.US_ASCII);
+        final Sessions sessions =
+                new Sessions(log.ports(), new SessionSettings(1024, 16, 600 * FakeLog.MS, RequestLimits.SMALL));
+        final List<FakeClient> slow = Stream.generate(() -> new FakeClient(sessions).line("METRICS"))
+                .limit(RequestLimits.SMALL.readBytes() / LONG_TEXT.length())
+                .toList();
+
+        final String refused = new FakeClient(sessions).line("METRICS", "PING").replies();
+        assertTrue(refused.startsWith("-ERR not enough memory for the metrics"));
+        assertTrue(refused.endsWith("\r\n+PONG\r\n"));
+
+        slow.get(0).allReplies();
+        slow.get(1).session.close();
+
+        assertTrue(new FakeClient(sessions).line("METRICS").replies().startsWith("$"));
+        assertTrue(new FakeClient(sessions).line("METRICS").replies().startsWith("$"));
+        assertTrue(new FakeClient(sessions).line("METRICS").replies().startsWith("-ERR"));
     }
 
     @Test

@@ -55,7 +55,7 @@ final class GroupCrowd implements AutoCloseable {
 
     private boolean areBlocked(final int count) throws IOException {
         return control.call(Requests.of("METRICS")) instanceof Reply.Bulk metrics
-                && metrics.text().contains("\nquorumlog_clients_blocked " + count + "\n");
+                && metrics.text().contains("\nquorumlog_clients_blocked " + (double) count + "\n");
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.quorumlog.node.monitor;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.metrics.Figures;
-import io.quorumlog.metrics.MetricsText;
 import io.quorumlog.net.HttpPort.Reply;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.LevelMessages;

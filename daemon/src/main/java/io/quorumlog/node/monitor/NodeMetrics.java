@@ -1,7 +1,6 @@
 package io.quorumlog.node.monitor;
 
 import io.quorumlog.metrics.Figures;
-import io.quorumlog.metrics.MetricsText;
 import io.quorumlog.metrics.NodeFigures;
 import io.quorumlog.metrics.ProcessFigures;
 import io.quorumlog.net.EventLoop;

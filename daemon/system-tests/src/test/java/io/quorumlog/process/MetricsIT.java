@@ -39,6 +39,15 @@ final class MetricsIT {
     /** They speak of this machine's disk, which others use as well. */
     private static final Set<String> OF_THE_MACHINE = Set.of("QuorumlogSlowDisk", "QuorumlogDiskFillsUp");
 
+    /** These have no series here, and so are omitted. */
+    private static final Set<String> OF_WAITING_QUEUES = Set.of(
+            "quorumlog_group_deferred",
+            "quorumlog_group_held_up",
+            "quorumlog_group_key_waiting_messages",
+            "quorumlog_group_paused_timestamp_seconds",
+            "quorumlog_group_waiting_messages",
+            "quorumlog_stream_overdue_seconds");
+
     /** Prometheus would reject a whole scrape if this name were not escaped. */
     private static final String GROUP = "a\"b\\\n";
 
@@ -97,7 +106,9 @@ final class MetricsIT {
             try (AppendLoad load = AppendLoad.paced(cluster, 1)) {
                 load.awaitMore(1);
                 awaitSense(prometheus, 3);
-                assertEquals(Monitoring.explained(), metricsOf(leader));
+                final Set<String> expected = Monitoring.explained();
+                expected.removeAll(OF_WAITING_QUEUES);
+                assertEquals(expected, metricsOf(leader));
                 awaitAlerts(prometheus, Set.of());
                 assertAlertsAreAnswered(prometheus);
                 final double changes = changes(prometheus, leader);

@@ -69,7 +69,7 @@ final class RetentionSettingsIT {
         awaitLine(2, "INFO trim from=1 to=");
         try (RespClient client = cluster.client(1)) {
             final String metrics = (String) client.call("METRICS");
-            assertTrue(metrics.contains("quorumlog_trims_total{cause=\"retain-bytes\"} 1\n"), metrics);
+            assertTrue(metrics.contains("quorumlog_trims_total{cause=\"retain-bytes\"} 1.0\n"), metrics);
         }
     }
 

@@ -43,7 +43,7 @@ final class WarmUpIT {
         try (RespClient client = cluster.client(WARM)) {
             assertEquals(0L, client.call("DBSIZE"));
             final String metrics = (String) client.call("METRICS");
-            assertTrue(metrics.contains("\nquorumlog_stream_messages_added_total 0\n"), metrics);
+            assertTrue(metrics.contains("\nquorumlog_stream_messages_added_total 0.0\n"), metrics);
         }
         for (final int id : List.of(OFF, SMALL)) {
             assertFalse(cluster.node(id).output().contains("warm-up"), cluster.node(id)::output);

@@ -31,7 +31,7 @@ final class Metrics {
                             Long.parseLong(bucket.group(4)));
         }
         counts.forEach((name, of) -> durations.put(name, new Buckets(of)));
-        isBlank = text.contains("\nquorumlog_blank 1\n");
+        isBlank = text.contains("\nquorumlog_blank 1");
     }
 
     /** On a leader: from taking an entry to its commit. */

@@ -1,6 +1,7 @@
 package io.quorumlog.client.web;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -124,5 +125,15 @@ class FiguresTest {
 
         assertEquals(10_000.0, buckets.quantileMs(0.5));
         assertNull(Buckets.NONE.quantileMs(0.5));
+    }
+
+    @Test
+    void numbersMayBeWrittenAsFloatingPoint() {
+        Metrics metrics =
+                new Metrics("quorumlog_commit_duration_seconds_bucket{le=\"5.0E-5\"} 1\nquorumlog_blank 1.0\n");
+
+        assertEquals(0.05, metrics.commits().quantileMs(1), 1e-9);
+        assertTrue(metrics.isBlank());
+        assertFalse(new Metrics("\nquorumlog_blank 0.0\n").isBlank());
     }
 }
