@@ -101,15 +101,18 @@ final class ArchiveClasses {
             throws IOException, InterruptedException {
         final int peerPort = freePort();
         final int clientPort = freePort();
+        final int httpPort = freePort();
         final ProcessBuilder builder = new ProcessBuilder(
                 script.toString(),
                 "--node-id=1",
                 "--cluster=1=127.0.0.1:" + peerPort + ":" + clientPort,
                 "--data-dir=" + directory.resolve("data"),
+                "--http=" + httpPort,
                 "--election-timeout-ms=100");
         final Process node = startListing(builder, classes, directory);
         try {
             use(node, clientPort);
+            probe(node, httpPort);
             node.destroy();
             if (!node.waitFor(PATIENCE_S, TimeUnit.SECONDS) || !Files.exists(classes)) {
                 throw new IOException("the node listed no classes");
@@ -195,6 +198,14 @@ final class ArchiveClasses {
             while (replies.readLine() != null) {
                 continue; // until the node closes
             }
+        }
+    }
+
+    private static void probe(final Process node, final int port) throws IOException, InterruptedException {
+        try (Socket socket = connect(node, port)) {
+            socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_S));
+            socket.getOutputStream().write("GET /health/ready HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+            socket.getInputStream().readAllBytes();
         }
     }
 

@@ -23,8 +23,12 @@ record NetDescriptors(int clients, int unidentifiedPeers) {
     private static final int FILES_SHARE = 16;
     private static final int MAX_FURTHER_FILES = 2048;
 
-    /** Reserved for the HTTP port and its connections. */
-    private static final int HTTP = 1 + HttpPort.MAX_CONNECTIONS;
+    /** Reserved for the HTTP port and its selector. */
+    private static final int HTTP = 3;
+
+    // The HTTP server can't evict a connection that sends nothing, so it gets many more than it needs.
+    private static final int HTTP_SHARE = 16;
+    private static final int MAX_HTTP_CONNECTIONS = 1024;
 
     /** An established connection and its replacement. */
     private static final int PER_PEER = 2;
@@ -45,11 +49,23 @@ record NetDescriptors(int clients, int unidentifiedPeers) {
         return of(peers, Integer.MAX_VALUE, 0);
     }
 
+    /** The maximum number of connections on the HTTP port. Further ones are closed at once. */
+    static int httpConnections() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? httpConnections(system.getMaxFileDescriptorCount())
+                : MAX_HTTP_CONNECTIONS;
+    }
+
+    private static int httpConnections(final long allowed) {
+        return Math.clamp(allowed / HTTP_SHARE, 2 * HttpPort.MAX_EXCHANGES, MAX_HTTP_CONNECTIONS);
+    }
+
     static NetDescriptors of(final int peers, final long allowed, final long open) throws IOException {
         final long others = open
                 + FILES
                 + Math.min(MAX_FURTHER_FILES, Math.max(0, allowed - SMALL_LIMIT) / FILES_SHARE)
                 + HTTP
+                + httpConnections(allowed)
                 + (long) PER_PEER * peers;
         final long free = allowed - others;
         final long unidentified =

@@ -168,7 +168,7 @@ final class Node {
         try (ListeningPorts ports = listeners.open(bindAddress);
                 EventLoop events = assembly.newLoop(bindAddress, ports)) {
             final TableMemory tableMemory = assembly.newTableMemory(bindAddress, events);
-            listeners.openHttp(bindAddress, events, metrics);
+            listeners.openHttp(bindAddress, metrics);
             LOG.info(
                     "start node={} version={} cluster={} data-dir={} bind={} durability={}",
                     config.nodeId(),

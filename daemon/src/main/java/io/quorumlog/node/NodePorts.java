@@ -1,7 +1,6 @@
 package io.quorumlog.node;
 
 import io.quorumlog.codec.text.HostPort;
-import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.HttpPort;
 import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.node.config.ClusterSpec;
@@ -66,7 +65,7 @@ final class NodePorts {
     }
 
     /** Opens the optional port for probes and Prometheus. A failure is not fatal. */
-    void openHttp(final InetAddress bindAddress, final EventLoop events, final NodeMetrics metrics) {
+    void openHttp(final InetAddress bindAddress, final NodeMetrics metrics) {
         final HostPort http = config.http();
         if (http == null) {
             return;
@@ -76,7 +75,6 @@ final class NodePorts {
                     http.host().equals(config.bind()) ? bindAddress : InetAddress.getByName(http.host());
             HttpPort.open(
                     new InetSocketAddress(address, http.port()),
-                    events.helpers(),
                     new HttpEndpoints(metrics, config.electionTimeoutMs()));
         } catch (final UnknownHostException e) {
             LOG.warn("can't listen on http port {}: its host does not resolve; continuing without the http port", http);

@@ -13,11 +13,11 @@ class NetDescriptorsTest {
     void clientsGetWhatMembersAndFilesLeave() throws IOException {
         final NetDescriptors many = NetDescriptors.of(2, 1024, 30);
         assertEquals(NetLimits.MAX_UNIDENTIFIED_PEERS, many.unidentifiedPeers());
-        assertEquals(1024 - 30 - 48 - 9 - 4 - 2 * NetLimits.MAX_UNIDENTIFIED_PEERS, many.clients());
+        assertEquals(1024 - 30 - 48 - 3 - 64 - 4 - 2 * NetLimits.MAX_UNIDENTIFIED_PEERS, many.clients());
 
         final NetDescriptors few = NetDescriptors.of(2, 150, 30);
-        assertEquals((150 - 30 - 48 - 9 - 4) / 8, few.unidentifiedPeers());
-        assertEquals(150, 30 + 48 + 9 + 4 + 2 * few.unidentifiedPeers() + few.clients());
+        assertEquals((150 - 30 - 48 - 3 - 16 - 4) / 8, few.unidentifiedPeers());
+        assertEquals(150, 30 + 48 + 3 + 16 + 4 + 2 * few.unidentifiedPeers() + few.clients());
     }
 
     @Test
@@ -29,8 +29,8 @@ class NetDescriptorsTest {
 
     @Test
     void tooFewAreSaidInOneLineWithWhatIsNeeded() throws IOException {
-        final IOException failure = assertThrows(IOException.class, () -> NetDescriptors.of(2, 98, 30));
-        assertEquals("the system allows 98 open files (ulimit -n), and at least 99 are needed", failure.getMessage());
-        assertEquals(1, NetDescriptors.of(2, 99, 30).unidentifiedPeers());
+        final IOException failure = assertThrows(IOException.class, () -> NetDescriptors.of(2, 108, 30));
+        assertEquals("the system allows 108 open files (ulimit -n), and at least 109 are needed", failure.getMessage());
+        assertEquals(1, NetDescriptors.of(2, 109, 30).unidentifiedPeers());
     }
 }

@@ -15,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,16 +107,25 @@ final class ProbesIT {
     }
 
     @Test
-    void clientsThatSendAByteAndNoMoreHoldNobodyUp() throws Exception {
+    void slowClientsHoldNobodyUp() throws Exception {
         startAlone();
+        assertAnswersAmongSlowClients(new Answer(200, "live")::equals);
+    }
+
+    private void assertAnswersAmongSlowClients(final Predicate<Answer> expected) throws Exception {
+        final List<String> requests = List.of(
+                "", "G", "GET /health/live HTTP/1.1\r\nContent-Length: 9\r\n\r\n", "GET /metrics HTTP/1.1\r\n\r\n");
         final List<Socket> slow = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 40; i++) {
             slow.add(new Socket("127.0.0.1", port(1)));
-            slow.get(i).getOutputStream().write('G');
+            slow.get(i)
+                    .getOutputStream()
+                    .write(requests.get(i % requests.size()).getBytes(StandardCharsets.US_ASCII));
         }
 
-        assertEquals(new Answer(200, "live"), ask(1, "/health/live"));
+        final Answer answer = ask(1, "/health/live", ProcessCluster.PATIENCE);
 
+        assertTrue(expected.test(answer), answer::toString);
         for (final Socket socket : slow) {
             socket.close();
         }
@@ -142,9 +152,11 @@ final class ProbesIT {
     void anEventLoopThatStandsStillIsReported() throws Exception {
         SystemCallFaults.assumePossible();
         startAll();
-        try (SystemCallFaults still = SystemCallFaults.inject(cluster.node(1), POLLS, SystemCallFaults.HANGS)) {
+        try (SystemCallFaults still =
+                SystemCallFaults.injectIntoThread(cluster.node(1), "event-loop", POLLS, SystemCallFaults.HANGS)) {
             awaitAnswer(1, "/health/live", STANDS_STILL);
             awaitAnswer(1, "/health/ready", STANDS_STILL);
+            assertAnswersAmongSlowClients(STANDS_STILL);
             final String text = metrics(1);
             assertTrue(value(text, "quorumlog_loop_stalled_seconds") > 1, text);
             assertTrue(value(text, "quorumlog_flush_duration_seconds_count") > 0, text);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,10 +57,28 @@ public final class SystemCallFaults implements AutoCloseable {
      */
     public static SystemCallFaults inject(
             final NodeProcess node, final String calls, final String fault, final Path... files) {
+        return attach(command(calls, fault, files), Long.toString(node.pid()));
+    }
+
+    /** Like {@link #inject}, but only for the thread of this name. */
+    static SystemCallFaults injectIntoThread(
+            final NodeProcess node, final String thread, final String calls, final String fault) throws IOException {
+        final List<String> command = command(calls, fault);
+        command.remove("-f");
+        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(Path.of("/proc/" + node.pid() + "/task"))) {
+            for (final Path task : tasks) {
+                if (Files.readString(task.resolve("comm")).strip().equals(thread)) {
+                    return attach(command, task.getFileName().toString());
+                }
+            }
+        }
+        throw new IllegalArgumentException("the node has no thread " + thread);
+    }
+
+    private static SystemCallFaults attach(final List<String> command, final String id) {
         try {
             final Path said = Files.createTempFile(Path.of("target/process-tests"), "strace", ".log");
-            final List<String> command = command(calls, fault, files);
-            command.addAll(List.of("-p", Long.toString(node.pid())));
+            command.addAll(List.of("-p", id));
             final Process strace = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(said.toFile())
