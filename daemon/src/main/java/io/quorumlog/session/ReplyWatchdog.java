@@ -14,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Ends a connection's oldest request once what it {@linkplain Wait waits for} has made no progress for ten election timeouts. It
  * knows no causes, so it also ends a wait that nobody has thought of. It counts ticks, so a pause of this process is only one tick.
+ *
+ * <p>A fixed deadline would be simpler, but would end a large transaction on a slow link. The watchdog could hide a
+ * lost wakeup, so the simulation fails if it ends a request whose wait no injected fault explains.
  */
 @NullMarked
 public final class ReplyWatchdog {

@@ -2,7 +2,12 @@ package io.quorumlog.warmup;
 
 import java.util.function.IntPredicate;
 
-/** Runs jobs, appends and failovers on clusters in memory. */
+/**
+ * Runs jobs, appends and failovers on clusters in memory.
+ *
+ * <p>It opens no socket and no file, so the first real load still compiles the packages {@code net} and {@code store}.
+ * It does not cover forwarding, TLS, ORDERBY or transactions either.
+ */
 public final class WarmUpLoad {
     /** Each cluster's log is freed before the next one starts, which bounds the memory. */
     private static final int CLUSTERS = 4;
