@@ -7,6 +7,9 @@ import org.jspecify.annotations.NullMarked;
  * Who may use how much of the space that a node holds back for a full disk. The reserve has five units. A follower stores client data
  * while three are left, so that it can catch up to a trim, and table entries while two are, so that a deletion can be committed. The
  * last two are for control entries, a snapshot and the next start. The simulation uses the same arithmetic.
+ *
+ * <p>A trim is itself an entry, so a follower must store all earlier entries before it can apply one. The log decides
+ * by an entry's kind, so the Raft core need not know about the reserve.
  */
 @NullMarked
 public record ReserveFloors(long unitBytes) {

@@ -8,10 +8,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Preallocates disk space ahead of the log's end, so that the event loop need not wait for the disk. See
- * {@code docs/internals/durability.md}. Writes go only to space that was reserved with fallocate. Otherwise a record
- * might not fit on the disk, and a write by Chronicle to a mapped page without disk space would kill the process with a
- * signal.
+ * Preallocates disk space ahead of the log's end, so that the event loop need not wait for the disk. Writes go only to
+ * space that was reserved with fallocate. Otherwise a record might not fit on the disk, and a write by Chronicle to a
+ * mapped page without disk space would kill the process with a signal.
  *
  * <p>The flush thread reserves space in steps ({@link StoreLayout}), prepares the next file under the name that
  * Chronicle looks for when it rolls, truncates closed files that are much longer than their content, and deletes
@@ -22,6 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * ({@link #isAhead}), the log accepts no entries and the member does not campaign, so that a new leader's first entry
  * always fits. The event loop reserves space itself only for records that cannot wait, such as a vote. Related state is
  * kept in one immutable object, which is replaced under a lock.
+ *
+ * <p>The next file is prepared in advance because all members roll at about the same time, so a slow roll would delay
+ * every append.
  */
 public final class LogSpace {
     /**

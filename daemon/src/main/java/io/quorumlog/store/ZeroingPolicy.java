@@ -11,9 +11,9 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides when to write zeros to disk ahead of the log's end, which makes flushes cheaper. See
- * {@code docs/internals/durability.md}. PostgreSQL zero-fills its WAL segments for the same reason
- * ({@code wal_init_zero}).
+ * Decides when to write zeros to disk ahead of the log's end, which makes flushes cheaper. Without them, the file
+ * system has to record during a flush that preallocated space now holds data, which adds a write and a wait. PostgreSQL
+ * zero-fills its WAL segments for the same reason ({@code wal_init_zero}).
  *
  * <p>The disk has to write every byte twice, so zeroing is done only on ext4 and XFS, where it was measured, and not
  * while flushes are large. Under load, it pauses after a slow write. It does not pause for small flushes, which write

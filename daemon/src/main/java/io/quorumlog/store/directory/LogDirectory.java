@@ -54,8 +54,7 @@ import org.agrona.CloseHelper;
  *       whose entries are trimmed are deleted, and the stream is opened.
  * </ol>
  *
- * <p>{@code docs/internals/durability.md} explains which files startup reads. A {@link Scrubber} reads the others
- * later.
+ * <p>{@link Recovery} explains which files startup reads. A {@link Scrubber} reads the others later.
  *
  * <p>Chronicle cannot truncate a file, and a damaged store header makes it lose records or hang. This class therefore
  * truncates the file directly and always rewrites the store header. The header is the same for every file
