@@ -15,7 +15,13 @@ import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of protected streams. Checking a write allocates only if it names one. The errors abort a transaction. */
+/**
+ * The rules of protected streams. Checking a write allocates only if it names one. The errors abort a transaction.
+ *
+ * <p>The leader checks each stream that the command table names for a write, before the handler runs, so a new command
+ * needs no code for this. The permission to write is part of the transaction, as XOWN, so no connection has a state
+ * that a failover or forwarding could lose.
+ */
 public final class Protection {
     /** Even an owner can't add a group or a setting, because the leader would then change the stream without a request. */
     private static final Set<Command> FOR_OWNERS = EnumSet.of(

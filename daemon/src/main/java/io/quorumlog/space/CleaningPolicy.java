@@ -18,6 +18,9 @@ import java.util.function.Consumer;
  * once messages are about to be refused. Entries that were trimmed in order to erase them are cleaned at any cost. Only
  * trimmed entries are cleaned, unless compaction may trim. Cleaning proceeds in steps, whose copies fit the free space.
  * A step carries the plain entries ({@link CarryPolicy}), trims, and then makes one pass of the {@link Cleaner}.
+ *
+ * <p>Under the normal ratio, copies add at most as much as clients write, and the cleaner stops when clients stop
+ * writing.
  */
 final class CleaningPolicy {
     private static final int URGENT_PRICE = 3;

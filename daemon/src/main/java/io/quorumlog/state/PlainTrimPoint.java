@@ -7,7 +7,12 @@ import io.quorumlog.codec.record.TrimEntry;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 
-/** The index below which plain entries are deleted. It is lower than the {@link TrimPoint} if a {@link TrimEntry} has kept some. */
+/**
+ * The index below which plain entries are deleted. It is lower than the {@link TrimPoint} if a {@link TrimEntry} has
+ * kept some.
+ *
+ * <p>It can't be a row of the table, because rows are uncommitted, and missing after a snapshot.
+ */
 @NullMarked
 public final class PlainTrimPoint extends MonotonicValue {
     public PlainTrimPoint() {

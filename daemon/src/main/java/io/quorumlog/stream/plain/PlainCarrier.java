@@ -20,6 +20,9 @@ import org.agrona.ExpandableArrayBuffer;
  * Makes a leader copy plain entries into {@link PlainRun}s, in the order of the log. Its only state is the stream's last ID, so a new
  * leader continues where the log ends. The table must be ready. Only the methods that write select the stream, because a
  * command may ask the others for the text of a refusal while its own stream is selected.
+ *
+ * <p>Entries are copied because gaps in the log or rewritten files would need new formats for replication, recovery and
+ * backups.
  */
 public final class PlainCarrier {
     private final ReplicaLog log;
