@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether one request may add a job to a queue. Once the share of tracked jobs is full, a queue may use the reserve if it has few
  * unfinished jobs, or if it gives up its oldest outcome. So one queue's backlog does not stop the queues whose workers keep up.
+ *
+ * <p>The outcome is trimmed in the batch that adds the job, so no other queue can take that room.
  */
 final class JobAdmission {
     private static final String FINISH_JOBS = "finish or cancel jobs in the queues that have the most";

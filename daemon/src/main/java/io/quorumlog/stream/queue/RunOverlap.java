@@ -10,7 +10,13 @@ import io.quorumlog.stream.group.PendingState;
 import io.quorumlog.stream.index.StreamId;
 import org.agrona.DirectBuffer;
 
-/** Decides whether a recurring message skips a run. It does so only if the last run stands in for it in every group of the target. */
+/**
+ * Decides whether a recurring message skips a run. It does so only if the last run stands in for it in every group of
+ * the target.
+ *
+ * <p>The key's row names the last run, which is looked up when the next one is due, so deliveries and acknowledgments
+ * do no extra work.
+ */
 final class RunOverlap {
     private final Streams streams;
     private final Groups groups;
