@@ -1,4 +1,8 @@
 // The package's entry point. api.d.ts documents it.
+//
+// The sources are CommonJS, because TypeScript's `node16` can't `require` an ES module, Jest can only with an
+// experimental flag, and a second format would need a build step and give each class two copies. Write
+// `exports.Name = Name`: with `module.exports = {…}`, TypeScript loses the classes' types.
 
 'use strict';
 

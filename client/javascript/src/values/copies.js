@@ -1,4 +1,5 @@
 // Lets the copies of this package in one process, as in a monorepo, recognize each other's objects.
+// The copies may be different releases, so the names that are given to `Symbol.for` must not change.
 
 'use strict';
 
