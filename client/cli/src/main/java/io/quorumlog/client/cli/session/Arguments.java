@@ -69,9 +69,9 @@ public final class Arguments {
                 return;
             }
             final String name =
-                    Words.looksLikeOption(word) ? ReplyPrinter.escaped(word).split("[=:]", 2)[0] : null;
+                    Words.looksLikeOption(word) ? ReplyPrinter.escaped(word).split("=", 2)[0] : null;
             if (name != null && !spec.optionsMap().containsKey(name)) {
-                throw wrong(Options.misplaced(name, topic.name()), topic);
+                throw wrong(Options.misplaced(name.replaceFirst(":.*", ":..."), topic.name()), topic);
             }
         }
     }

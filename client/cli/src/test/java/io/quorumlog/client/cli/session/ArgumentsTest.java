@@ -68,6 +68,7 @@ class ArgumentsTest {
         "queue pause q --yes, queue pause takes no option --yes",
         "queue pause q --servers a:1, put --servers before queue;",
         "queue create q --retries=3, use --attempts",
+        "queue create --group:billing, takes no option --group:",
         "queue purge q --group, --group",
         "queue purge q --group --yes, --group",
         "queue purge q --group -- --yes, --group",
