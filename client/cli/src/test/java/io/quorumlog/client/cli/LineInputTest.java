@@ -22,7 +22,8 @@ final class LineInputTest {
     private static final String UTF_16_MARK = "\u00ff\u00fe";
 
     @ParameterizedTest
-    @ValueSource(strings = {"append ", "APPEND ", "xadd lines * text -- "})
+    @ValueSource(
+            strings = {"append ", "APPEND ", "xadd lines * text -- ", "xadd ids * id ", "xadd lines * text \"", "del "})
     void fileThatSedHasTurnedIntoCommandsLosesItsMarkOrIsRefused(final String command) throws IOException {
         for (final String ending : List.of("", "\n", "\r\n")) {
             assertEquals(List.of(command + "a"), lines(command + UTF_8_MARK + "a" + ending));
@@ -39,6 +40,12 @@ final class LineInputTest {
                 "append \0\u00ff\u0085\u00ef\u00bb -- " + UTF_16_MARK, "append " + UTF_16_MARK, "append " + UTF_8_MARK);
 
         assertEquals(lines, lines(String.join("\n", lines)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"fields\":{\"text\":\"a -- ", "appendif 0 a -- ", "xadd lines * text -- a "})
+    void markInsideAPayloadIsKept(final String start) throws IOException {
+        assertEquals(List.of(start + UTF_8_MARK), lines(start + UTF_8_MARK));
     }
 
     private static List<String> lines(final String bytes) throws IOException {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Lines as bytes, ended by LF or CR LF; the last one may lack its ending. Bounded by what an entry may hold. A
- * byte-order mark is skipped before the first line, and before the payload in that line.
+ * byte-order mark is skipped before the first line, and before a payload or an argument in that line.
  */
 public final class LineInput {
     /** Stands for a line that is too long, which has been skipped. */
@@ -21,8 +21,12 @@ public final class LineInput {
 
     public static final int MAX_LINE_BYTES = QuorumLogClient.MAX_PAYLOAD_BYTES + 64 * 1024;
 
-    /** What {@code sed} puts before each line of a file, to make a payload or a last value of it. */
-    private static final Pattern COMMAND = Pattern.compile("(?is)append |.*? -- ");
+    /** The start of a word or of a quoted word, whose first byte may be that of a mark. */
+    private static final String BEFORE_MARK = " [\"']?(?=[\\xEF\\xFE\\xFF])";
+
+    /** What {@code sed} puts before each line of a file, to make a payload or an argument of it. */
+    private static final Pattern COMMAND =
+            Pattern.compile("(?is)\\s*(?:append |(?!append)[a-z].*?(?: -- |" + BEFORE_MARK + "))");
 
     private static final String IS_UTF_16 =
             "it is UTF-16, as written by PowerShell's >; save it as UTF-8, in PowerShell with"
