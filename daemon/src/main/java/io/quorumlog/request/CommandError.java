@@ -11,7 +11,10 @@ public record CommandError(String text, boolean abortsTransaction) {
         return new CommandError(text, false);
     }
 
-    /** Returns the error for a valid request that exceeds a limit, such as memory or disk space. */
+    /**
+     * Returns the error for a valid request that exceeds a limit, such as memory or disk space. It aborts a
+     * transaction, or a full table could let an XACK succeed without the XADD that carries its result.
+     */
     public static CommandError limit(final String text) {
         return aborting(text);
     }
