@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.Arrays;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -401,11 +400,6 @@ public final class EventLoop implements AutoCloseable {
     /** Returns the total time of the iterations that had work, which leaves out idle spinning. Thread-safe. */
     public long busyNs() {
         return busyNs.getOpaque();
-    }
-
-    /** Returns the executor for blocking background tasks. It rejects tasks once the loop is closed. Thread-safe. */
-    public Executor helpers() {
-        return helpers;
     }
 
     /** Requests a shutdown and wakes the loop. The loop's owner decides how to react. Thread-safe. */
