@@ -38,6 +38,7 @@ public final class NodeContext {
     private final LogRecord view = new LogRecord();
 
     private final ReadMemory readMemory;
+    private final ReadMemory metricsMemory = new ReadMemory(RequestLimits.SMALL.readBytes());
 
     private final BlockedReaders blockedReaders;
     private final AppendQueue appendQueue;
@@ -169,6 +170,11 @@ public final class NodeContext {
 
     public ReadMemory readMemory() {
         return readMemory;
+    }
+
+    /** Bounds the unsent texts of METRICS. It is apart from the memory for reads, so that an overload of reads stays observable. */
+    public ReadMemory metricsMemory() {
+        return metricsMemory;
     }
 
     /** A flyweight for reading entries, valid during one call. */

@@ -2,7 +2,7 @@ package io.quorumlog.connection;
 
 /**
  * Bounds the heap that all stream reads hold while they block or send their replies. Small reads are always allowed.
- * Watches have an instance of their own.
+ * Watches and METRICS each have an instance of their own.
  */
 public final class ReadMemory {
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.connection.ReadMemory;
 import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.request.RequestLimits;
 import io.quorumlog.status.ErrorCounts;
@@ -105,6 +106,28 @@ class ClientSessionMetricsTest {
         assertTrue(new FakeClient(sessions).line("METRICS").replies().startsWith("$"));
         assertTrue(new FakeClient(sessions).line("METRICS").replies().startsWith("$"));
         assertTrue(new FakeClient(sessions).line("METRICS").replies().startsWith("-ERR"));
+    }
+
+    @Test
+    void textIsSentAlthoughReadsHoldAllTheirMemory() {
+        log.metrics = LONG_TEXT.getBytes(StandardCharsets.US_ASCII);
+        final ReadMemory reads = client.session.context().node().readMemory();
+        reads.take(0, Integer.MAX_VALUE);
+
+        client.line("METRICS");
+
+        assertEquals("$" + LONG_TEXT.length() + "\r\n" + LONG_TEXT + "\r\n", client.allReplies());
+    }
+
+    @Test
+    void unsentTextTakesNoMemoryFromReads() {
+        log.metrics = LONG_TEXT.getBytes(StandardCharsets.US_ASCII);
+        final ReadMemory reads = client.session.context().node().readMemory();
+        final long free = reads.freeBytes();
+
+        client.line("METRICS").turn();
+
+        assertEquals(free, reads.freeBytes());
     }
 
     @Test

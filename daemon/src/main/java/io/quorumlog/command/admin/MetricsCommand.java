@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * METRICS. The text is sent in pieces, as fast as the client reads. Until then it counts against the {@code ReadMemory},
+ * METRICS. The text is sent in pieces, as fast as the client reads. Until then it counts against a memory limit,
  * so that clients that don't read can't fill the heap.
  */
 public final class MetricsCommand implements ActiveCommand {
@@ -60,13 +60,11 @@ public final class MetricsCommand implements ActiveCommand {
             return;
         }
         pending = null;
-        if (context.node().readMemory().resize(0, bytes.length)) {
+        if (context.node().metricsMemory().resize(0, bytes.length)) {
             text = new UnsafeBuffer(bytes);
             context.replies().bulkHeader(bytes.length);
         } else {
-            context.replies()
-                    .error(
-                            "ERR not enough memory for the metrics: too many clients are blocked, or are not reading their replies");
+            context.replies().error("ERR not enough memory for the metrics: clients are not reading their replies");
             isOver = true;
         }
     }
@@ -74,7 +72,7 @@ public final class MetricsCommand implements ActiveCommand {
     @Override
     public void onClose() {
         if (text != null) {
-            context.node().readMemory().take(text.capacity(), 0);
+            context.node().metricsMemory().take(text.capacity(), 0);
         }
         text = null;
         isOver = true;
