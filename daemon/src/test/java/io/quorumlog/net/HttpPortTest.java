@@ -18,9 +18,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +42,7 @@ class HttpPortTest {
 
     private final List<Socket> slow = new ArrayList<>();
     private final Semaphore hanging = new Semaphore(0);
-    private final Semaphore evicted = new Semaphore(0);
+    private final List<String> evicted = new CopyOnWriteArrayList<>();
     private HttpPort port;
 
     @BeforeEach
@@ -49,17 +51,16 @@ class HttpPortTest {
             case "/a" -> HttpPort.Reply.text(200, "all of it");
             case "/ill" -> HttpPort.Reply.text(503, "not well");
             case "/large" -> LARGE_REPLY;
-            case "/hang" -> hang();
-            default -> null;
+            default -> path.startsWith("/hang/") ? hang(path) : null;
         });
     }
 
-    private HttpPort.Reply hang() {
+    private HttpPort.Reply hang(final String path) {
         hanging.release();
         while (!Thread.currentThread().isInterrupted()) {
             LockSupport.park();
         }
-        evicted.release();
+        evicted.add(path);
         return HttpPort.Reply.text(200, "too late");
     }
 
@@ -108,6 +109,20 @@ class HttpPortTest {
     }
 
     @Test
+    void headHasTheLengthOfTheBodyAndLogsNothing() throws IOException {
+        final List<String> logged = new CopyOnWriteArrayList<>();
+        final Logger serverLog = Logger.getLogger("com.sun.net.httpserver");
+        serverLog.setFilter(line -> logged.add(line.getMessage()));
+        try {
+            assertTrue(ask("HEAD /a HTTP/1.1\r\n\r\n").contains("\r\nContent-length: 10\r\n"));
+        } finally {
+            serverLog.setFilter(null);
+        }
+
+        assertEquals(List.of(), logged);
+    }
+
+    @Test
     void otherProtocolIsRefused() throws IOException {
         assertTrue(ask("PING\r\n").startsWith("HTTP/1.1 400 "));
     }
@@ -144,13 +159,13 @@ class HttpPortTest {
     @Test
     void furtherRequestEvictsOnlyTheOldest() throws Exception {
         for (int i = 0; i < HttpPort.MAX_EXCHANGES; i++) {
-            slow.add(send("GET /hang HTTP/1.1\r\n\r\n"));
+            slow.add(send("GET /hang/" + i + " HTTP/1.1\r\n\r\n"));
             assertTrue(hanging.tryAcquire(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         }
 
         assertTrue(ask("GET /a HTTP/1.1\r\n\r\n").endsWith("all of it\n"));
 
-        assertEquals(1, evicted.availablePermits());
+        assertEquals(List.of("/hang/0"), evicted);
         assertEquals(0, bytesUntilClosed(slow.getFirst()));
     }
 
