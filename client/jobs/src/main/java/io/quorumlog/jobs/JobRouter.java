@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.jobs.internal.values.HandlerRules;
+import io.quorumlog.jobs.internal.worker.Routed;
 import io.quorumlog.jobs.internal.worker.Routes;
 import java.util.Objects;
 
@@ -64,7 +65,7 @@ public final class JobRouter implements JobHandler {
     }
 
     /** A worker needs a router's routes, because it chooses a job's options before it calls the middleware. */
-    static JobHandler unwrap(final JobHandler handler) {
-        return handler instanceof JobRouter router ? router.routes : handler;
+    static JobHandler withRoutes(final JobHandler handler) {
+        return handler instanceof JobRouter router ? new Routed(router, router.routes) : handler;
     }
 }

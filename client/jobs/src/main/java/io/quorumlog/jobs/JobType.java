@@ -1,6 +1,7 @@
 package io.quorumlog.jobs;
 
 import io.quorumlog.jobs.internal.values.Fields;
+import io.quorumlog.jobs.internal.values.RunState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -85,16 +86,16 @@ public final class JobType<T> {
     public T payload(final Job job) {
         final String actual = job.type().orElse(name);
         if (!actual.equals(name)) {
-            job.state.isUnhandled = true;
+            RunState.of(job).isUnhandled = true;
             throw new IllegalArgumentException(job + " has the type '" + actual + "', and not '" + name + "'");
         }
         try {
             return codec.decoder.apply(job.text(Fields.DATA));
         } catch (Exception e) {
-            job.state.isUnhandled = true;
+            RunState.of(job).isUnhandled = true;
             throw new IllegalArgumentException("the payload for " + this + " can't be decoded: " + e, e);
         } catch (Error e) {
-            job.state.isUnhandled = true;
+            RunState.of(job).isUnhandled = true;
             throw e;
         }
     }

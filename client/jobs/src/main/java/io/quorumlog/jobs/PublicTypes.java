@@ -3,6 +3,8 @@ package io.quorumlog.jobs;
 import io.quorumlog.jobs.internal.values.PackageAccess;
 import io.quorumlog.jobs.internal.values.RunState;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** Implements {@link PackageAccess}, which only a class in this package can do. */
 final class PublicTypes extends PackageAccess {
@@ -28,6 +30,7 @@ final class PublicTypes extends PackageAccess {
 
     @Override
     protected RunState stateOf(final Job job) {
-        return job.state;
+        // A mock has no state. What the library notes of it is discarded.
+        return Objects.requireNonNullElseGet(job.state, () -> new RunState("mock", "0-1", Map.of(), () -> 1));
     }
 }

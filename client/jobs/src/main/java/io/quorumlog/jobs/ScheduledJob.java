@@ -1,5 +1,6 @@
 package io.quorumlog.jobs;
 
+import io.quorumlog.jobs.internal.values.RunState;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -13,6 +14,6 @@ import java.util.Optional;
 public record ScheduledJob(Job job, Optional<Instant> nextRun, Optional<String> rule) {
     /** Returns how many runs a recurring job has skipped since it last added one. */
     public long skippedRuns() {
-        return job.state.skippedRuns;
+        return RunState.of(job).skippedRuns;
     }
 }

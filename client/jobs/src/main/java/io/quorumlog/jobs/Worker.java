@@ -326,7 +326,7 @@ public final class Worker implements AutoCloseable {
          * limit defaults to five minutes.
          */
         public Builder onDead(final JobHandler handler) {
-            onDead = JobRouter.unwrap(Objects.requireNonNull(handler, "handler"));
+            onDead = JobRouter.withRoutes(Objects.requireNonNull(handler, "handler"));
             return this;
         }
 
@@ -358,7 +358,7 @@ public final class Worker implements AutoCloseable {
         private Worker build(final JobHandler handler) {
             final WorkerOptions options = new WorkerOptions(
                     queues, concurrency, rotates, weights, rules, failsWhenHung, gracePeriod, listener, onDead);
-            return new Worker(jobs, options, JobRouter.unwrap(handler));
+            return new Worker(jobs, options, JobRouter.withRoutes(handler));
         }
 
         /**

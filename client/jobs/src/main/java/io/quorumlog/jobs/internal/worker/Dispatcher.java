@@ -27,7 +27,7 @@ public final class Dispatcher {
     /** The defaults are the worker's. */
     public Dispatcher(final JobHandler handler, final HandlerRules defaults, final MiddlewareChain middleware) {
         this.defaults = defaults;
-        router = handler instanceof Routes routes ? routes : null;
+        router = handler instanceof Routed routed ? routed.routes() : null;
         wrapped = middleware.around(Objects.requireNonNull(handler, "handler"));
     }
 

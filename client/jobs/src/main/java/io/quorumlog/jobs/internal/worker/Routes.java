@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers of a {@link JobRouter}, each with its options. Thread-safe. */
-public final class Routes implements JobHandler {
+public final class Routes {
     record Route(JobHandler handler, HandlerRules rules) {}
 
     private final Map<String, Route> routes = new ConcurrentHashMap<>();
@@ -46,7 +46,6 @@ public final class Routes implements JobHandler {
                 .map(Route::rules);
     }
 
-    @Override
     public void handle(final Job job) throws Exception {
         final Route route = routeOf(job);
         if (route != null) {
