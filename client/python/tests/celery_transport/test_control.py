@@ -84,7 +84,9 @@ class ControlTest(CeleryTest):
         self.assertRaisesRegex(OperationalError, "NOPERM", self.app.control.revoke, "a")
         self.stop_worker()
         (warning,) = self.warnings()
-        self.assertIn("read, add and trim on quorumlog-control:*", warning)
+        streams = warning.partition("read, add and trim on ")[2].split(", ")
+        self.assertLessEqual({COMMANDS, REPLIES, EVENTS}, set(streams))
+        self.assertNotIn("*", warning)
 
     def test_failures_and_foreign_messages_give_no_task_back(self) -> None:
         self.app.conf.task_acks_late = True

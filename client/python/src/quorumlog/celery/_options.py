@@ -96,6 +96,9 @@ class Options:
         self._visibility_timeout = seconds(given.get("visibility_timeout") or _VISIBILITY_TIMEOUT)
         # kombu does not tell a transport which application it serves.
         settings = [app.conf for app in list(_state._get_active_apps()) if app.configured]
+        self._control_exchanges = {
+            f"{kind}{each.control_exchange}.pidbox" for each in settings for kind in ("", "reply.")
+        }
         self._event_exchanges = {each.event_exchange for each in settings}
         self._event_queue_prefixes = tuple(f"{each.event_queue_prefix}." for each in settings)
 
@@ -152,7 +155,9 @@ class Options:
         return f"quorumlog-control:{self.prefix}{exchange}"
 
     def missing_rights(self) -> str:
-        streams = self.broadcast_stream("*")
+        # Without a prefix, a pattern would also match the streams of all other applications.
+        exchanges = ["*"] if self.prefix else sorted(self._control_exchanges | self._event_exchanges)
+        streams = ", ".join(map(self.broadcast_stream, exchanges))
         return f"remote control and events do not work without the rights read, add and trim on {streams}"
 
     def warn_of_missing_rights(self) -> None:
