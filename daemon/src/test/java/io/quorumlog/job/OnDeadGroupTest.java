@@ -43,7 +43,7 @@ class OnDeadGroupTest extends TrackedQueueFixture {
     }
 
     private long metricOf(final String group, final String name) {
-        return metric("group_" + name + "{stream=\"q:dead\",group=\"" + group + "\"}");
+        return metric("group_" + name + "{group=\"" + group + "\",stream=\"q:dead\"}");
     }
 
     private void assertNothingAlerts() {

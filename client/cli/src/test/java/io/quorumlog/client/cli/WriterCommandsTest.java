@@ -161,11 +161,15 @@ class WriterCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"read --since", "read --since 10", "tail --last x", "read 1 --last 2", "tail --last 1 --since 1s"
-            })
+    @ValueSource(strings = {"read --since 10", "tail --last x", "read 1 --last 2", "tail --last 1 --since 1s"})
     void invalidStartIsRejected(String line) {
         assertEquals(1, run(line + "\n").status());
+        assertEquals(List.of(), node.received());
+    }
+
+    @Test
+    void startWithoutAValueIsAnInvalidOption() {
+        assertEquals(2, run("read --since\n").status());
         assertEquals(List.of(), node.received());
     }
 

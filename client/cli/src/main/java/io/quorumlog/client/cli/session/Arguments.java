@@ -35,7 +35,7 @@ public final class Arguments {
         }
     }
 
-    /** @throws CommandFailure with the exit status 2 if an option is wrong. */
+    /** Throws a {@link CommandFailure} with the exit status 2 if an option is wrong. */
     public static Arguments parse(final List<byte[]> typed) {
         final HelpText.Topic topic = Objects.requireNonNull(HelpText.topic(typed));
         final int nameLength = topic.isSubcommand() ? 2 : 1;
