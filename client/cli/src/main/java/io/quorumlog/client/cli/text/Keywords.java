@@ -89,7 +89,7 @@ public final class Keywords {
                 position++;
             }
         }
-        return positions;
+        return List.copyOf(positions);
     }
 
     /** The word in lower case; empty after the last one. */
