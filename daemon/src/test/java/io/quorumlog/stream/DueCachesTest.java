@@ -109,8 +109,10 @@ class DueCachesTest extends QueueFixture {
     }
 
     private void assertCachesAreRight(final int most) {
-        member.ask("XLEN s");
-        final Groups groups = member.replica.groups();
+        member.iterate();
+        final Streams streams = member.replica.sessions().node().ports().streams();
+        final Groups groups = streams.groups();
+        assertTrue(streams.find(new UnsafeBuffer(new byte[] {'s'})));
         assertTrue(groups.select(new UnsafeBuffer(new byte[] {'g'})));
         final InFlight cache = groups.inFlight();
         final List<Long> due = new ArrayList<>();
