@@ -34,7 +34,6 @@ import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.space.SpaceManager;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.stream.plain.CarriedEntries;
 import io.quorumlog.stream.queue.DeliveryTimeWriter;
@@ -612,10 +611,6 @@ public final class Replica implements ReplicaPort {
     @Override
     public long lastTimestampMs() {
         return log.lastTimestampMs();
-    }
-
-    public Groups groups() {
-        return streams.groups();
     }
 
     public ReplicatedTable table() {

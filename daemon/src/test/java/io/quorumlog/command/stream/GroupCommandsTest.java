@@ -174,7 +174,7 @@ class GroupCommandsTest {
     void streamsThatAreCreatedTogetherHaveTheirOwnGroups() {
         member.ask("XGROUP CREATE t g 0 MKSTREAM", "XADD u 1 f v", "XGROUP CREATE u g 0", "XGROUP CREATE u h 0");
         member.ask("XREADGROUP GROUP g a STREAMS u >", "XREADGROUP GROUP h a STREAMS u >");
-        final Groups groups = member.replica.groups();
+        final Groups groups = member.replica.sessions().node().ports().streams().groups();
         assertEquals(4, groups.total());
         assertEquals(List.of(1), ids(member.ask("XPENDING u h - + 9")));
         member.ask("DEL t", "XGROUP DESTROY u h");
