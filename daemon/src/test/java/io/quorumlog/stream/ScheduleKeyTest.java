@@ -118,6 +118,9 @@ class ScheduleKeyTest {
             XADD later * at soon k a                | needs a time
             XADD later * at 1209600000 k a          | before 2020
             XADD later NOKEY * at 1209600000.0      | before 2020
+            XADD plain * at 1209600000              | before 2020
+            XADD plain * at 1577836799              | before 2020
+            ZADD plain NX 1209600000 job            | unix-ms
             XADD later * at 1.2096E9 k a            | needs a time
             XADD later * at every\t1s k a           | belongs to a one-time
             XADD later * at +30s k r                | belongs to a recurring
@@ -329,7 +332,7 @@ class ScheduleKeyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1209600000, 1",
+        "1577836800, 1",
         "1970-01-02T00:00:00Z, 1",
         "2400000000000, 1",
         "0, 0",
