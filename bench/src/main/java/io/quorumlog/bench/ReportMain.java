@@ -13,10 +13,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code scripts/bench report}: measures the plain log's tables of the benchmarks page in one run. */
+/** {@code scripts/bench report}: measures the plain log's tables of the performance page in one run. */
 @Command(
         name = "scripts/bench report",
-        description = "Measures the plain log's tables of the benchmarks page, and prints them as Markdown.",
+        description = "Measures the plain log's tables of the performance page, and prints them as Markdown.",
         sortOptions = false)
 @NullUnmarked
 final class ReportMain implements Callable<Integer> {
