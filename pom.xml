@@ -6,7 +6,7 @@
 
   <groupId>io.quorumlog</groupId>
   <artifactId>quorumlog</artifactId>
-  <version>0.11.0</version>
+  <version>0.12.0</version>
   <packaging>pom</packaging>
   <name>quorumlog</name>
 

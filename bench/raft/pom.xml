@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
-    <version>0.11.0</version>
+    <version>0.12.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

@@ -11,7 +11,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: client
-      image: registry.example.com/quorumlog-client:0.11.0
+      image: registry.example.com/quorumlog-client:0.12.0
       command: [sleep, infinity]
       env:
         - {name: QUORUMLOG_SERVERS, value: "quorumlog.default.svc:6500"}

@@ -78,7 +78,7 @@ spec:
     spec:
       containers:
         - name: quorumlog
-          image: registry.example.com/quorumlog:0.11.0
+          image: registry.example.com/quorumlog:0.12.0
           env:
             - name: QUORUMLOG_NODE_ID
               valueFrom:

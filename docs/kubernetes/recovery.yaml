@@ -24,14 +24,14 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: node
-      image: registry.example.com/quorumlog:0.11.0
+      image: registry.example.com/quorumlog:0.12.0
       command: [sleep, infinity]
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumeMounts:
         - {name: data, mountPath: /data}
         - {name: backup, mountPath: /backup}
     - name: client
-      image: registry.example.com/quorumlog-client:0.11.0
+      image: registry.example.com/quorumlog-client:0.12.0
       command: [sleep, infinity]
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumeMounts:

@@ -11,7 +11,7 @@
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-jobs</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -32,7 +32,7 @@
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-test</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -16,7 +16,7 @@
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-spring-boot-starter</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-test</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -20,12 +20,12 @@
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-client</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
     </dependency>
     <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-test</artifactId>
-      <version>0.11.0</version>
+      <version>0.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
