@@ -3,7 +3,7 @@
 import {createRequire} from 'node:module';
 import {Jobs} from 'quorumlog';
 
-const [connectionString, round, format] = process.argv.slice(2);
+const [connectionString, round] = process.argv.slice(2);
 const {Client} = createRequire(import.meta.url)(process.env.NODE_POSTGRES);
 const text = '"\'\\\n ? größe';
 const distant = new Date('2100-01-01T00:00:00Z');
@@ -18,9 +18,7 @@ await outbox.sendAt(distant, {n: round});
 await outbox.schedule('replaced', distant, {n: `keyed-${round}`});
 await outbox.schedule('canceled', distant, {n: 'canceled'});
 await outbox.cancel('canceled');
-if (format === '2') {
-    await outbox.submit({n: `tracked-${round}`, text}, {key: round});
-}
+await outbox.submit({n: `tracked-${round}`, text}, {key: round});
 await client.query('COMMIT');
 await client.end();
 await jobs.close();

@@ -6,7 +6,7 @@ from datetime import datetime, timezone
 import psycopg
 from quorumlog import Jobs
 
-URL, ROUND, FORMAT = sys.argv[1:]
+URL, ROUND = sys.argv[1:]
 TEXT = "\"'\\\n ? größe"
 DISTANT = datetime(2100, 1, 1, tzinfo=timezone.utc)
 
@@ -17,5 +17,4 @@ with Jobs() as jobs, psycopg.connect(URL) as connection:
     outbox.schedule("replaced", DISTANT, {"n": f"keyed-{ROUND}"})
     outbox.schedule("canceled", DISTANT, {"n": "canceled"})
     outbox.cancel("canceled")
-    if FORMAT == "2":
-        outbox.submit({"n": f"tracked-{ROUND}", "text": TEXT}, key=ROUND)
+    outbox.submit({"n": f"tracked-{ROUND}", "text": TEXT}, key=ROUND)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Has the programs of {@link Version#previous} write the files of {@link OldQueuesIT} and {@link OldOutboxIT}, beside that release's
  * {@code api.jar}. No build runs it. Run it once for each release, after {@code scripts/old-version}, and commit the files:
  *
- * <pre>mvn verify -pl daemon/system-tests -am -Dtest=OldJobsGenerator -Dsurefire.failIfNoSpecifiedTests=false -DskipITs</pre>
+ * <pre>mvn verify -pl daemon/system-tests -am -Dtest=OldJobsGenerator -Dit.test=NONE</pre>
  *
  * <p>Each language has a queue with its name. A job's name is the state in which the release leaves it.
  */
@@ -50,6 +50,7 @@ final class OldJobsGenerator extends VersionScenarios {
 
     @Test
     void queues() throws IOException {
+        leaveBinding();
         final Driver celery = celery(PREVIOUS);
         leaveStartedTasks(celery);
         final Map<Language, Driver> producers = new EnumMap<>(Language.class);
@@ -69,6 +70,15 @@ final class OldJobsGenerator extends VersionScenarios {
         }
         assertEquals(2L, redis("XLEN celery:scheduled"), "the delay was too short for this machine");
         storeNode("job-queues.zip");
+    }
+
+    private void leaveBinding() {
+        final String queue = "{'exchange': 'events', 'exchange_type': 'topic', 'routing_key': 'order.*'}";
+        final Driver worker =
+                celeryWith("'task_queues': {'bound': " + queue + "}", PREVIOUS, "--quiet", "worker", "-c", "1");
+        awaitEquals(1L, () -> redis("XLEN events:bindings"));
+        worker.await("ready");
+        worker.kill();
     }
 
     private void leaveStartedTasks(final Driver app) {
@@ -119,38 +129,26 @@ final class OldJobsGenerator extends VersionScenarios {
     }
 
     @Test
-    void outboxOfFormat1() throws IOException {
-        storeOutbox(1);
-    }
-
-    @Test
-    void outboxOfFormat2() throws IOException {
-        storeOutbox(2);
-    }
-
-    private void storeOutbox(final int format) throws IOException {
+    void outbox() throws IOException {
         try (PostgresServer postgres = new PostgresServer()) {
             postgres.sql(cli(release, "outbox schema").output());
-            if (format == 2) {
-                postgres.sql(cli(release, "outbox schema --submit").output());
-            }
             for (final Language language : Language.values()) {
-                connect(language, PREVIOUS).call("declare", language, format == 2 ? "tracked=yes" : "");
+                connect(language, PREVIOUS).call("declare", language, "tracked=yes");
             }
-            leaveHeldAndFailedRow(postgres, format);
-            leaveSentRows(postgres, format);
-            sendRound(postgres, "waiting", format);
+            leaveHeldAndFailedRow(postgres);
+            leaveSentRows(postgres);
+            sendRound(postgres, "waiting");
 
             final String dump = postgres.run("pg_dump", "--no-owner");
             // Other versions of psql don't know the meta-commands.
             final String sql = dump.replaceAll("(?m)^(--.*|\\\\(un)?restrict .*)\n?", "");
-            Files.writeString(file("outbox-" + format + ".sql"), sql.strip().replaceAll("\n{3,}", "\n\n") + "\n");
-            storeNode("outbox-" + format + ".zip");
+            Files.writeString(file("outbox-2.sql"), sql.strip().replaceAll("\n{3,}", "\n\n") + "\n");
+            storeNode("outbox-2.zip");
         }
     }
 
-    private void leaveHeldAndFailedRow(final PostgresServer postgres, final int format) throws IOException {
-        sendRound(postgres, "deleted", format);
+    private void leaveHeldAndFailedRow(final PostgresServer postgres) throws IOException {
+        sendRound(postgres, "deleted");
         postgres.sql("""
                 INSERT INTO quorumlog_outbox (queue, fields)
                 VALUES ('missing', '{"n": "held"}'), ('JAVA:scheduled', '{"n": "failed"}')
@@ -162,8 +160,8 @@ final class OldJobsGenerator extends VersionScenarios {
     }
 
     /** Kills a relay after it has sent rows and before it has deleted them. */
-    private void leaveSentRows(final PostgresServer postgres, final int format) throws IOException {
-        sendRound(postgres, "sent", format);
+    private void leaveSentRows(final PostgresServer postgres) throws IOException {
+        sendRound(postgres, "sent");
         postgres.sql("CREATE RULE keep AS ON DELETE TO quorumlog_outbox DO INSTEAD NOTHING");
         final Driver relay = startRelay(postgres);
         for (final Language language : Language.values()) {
@@ -177,12 +175,12 @@ final class OldJobsGenerator extends VersionScenarios {
         return startCli(release, Map.of("QUORUMLOG_OUTBOX_URL", postgres.url()), "outbox run");
     }
 
-    private void sendRound(final PostgresServer postgres, final String round, final int format) throws IOException {
+    private void sendRound(final PostgresServer postgres, final String round) throws IOException {
         final Map<String, String> environment =
                 Map.of("NODE_POSTGRES", ROOT + "/target/libraries/node-postgres/node_modules/pg");
         for (final Language language : Language.values()) {
             final String url = language == Language.JAVA ? postgres.jdbcUrl("postgres", "postgres") : postgres.url();
-            final Driver sender = start("sender", sender(language), environment, url, round, "" + format);
+            final Driver sender = start("sender", sender(language), environment, url, round);
             assertEquals(0, sender.exit());
         }
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Commits one round of rows for {@link OldJobsGenerator}. Its arguments are the database's URL, the round's name and the outbox's
- * format. The senders in the resources' folder {@code old-outbox} make the same calls.
+ * Commits one round of rows for {@link OldJobsGenerator}. Its arguments are the database's URL and the round's name.
+ * The senders in the resources' folder {@code old-outbox} make the same calls.
  */
 @NullMarked
 final class OldOutboxSender {
@@ -33,10 +33,8 @@ final class OldOutboxSender {
             outbox.schedule("replaced", DISTANT, Map.of("n", "keyed-" + round));
             outbox.schedule("canceled", DISTANT, Map.of("n", "canceled"));
             outbox.cancel("canceled");
-            if (arguments[2].equals("2")) {
-                outbox.submit(Submission.of(Map.of("n", "tracked-" + round, "text", TEXT))
-                        .key(round));
-            }
+            outbox.submit(
+                    Submission.of(Map.of("n", "tracked-" + round, "text", TEXT)).key(round));
             connection.commit();
         }
     }

@@ -2,6 +2,7 @@ package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,13 +28,17 @@ final class StoredContents {
                 Files.readAllLines(data.file(".replies")), text.lines().toList());
     }
 
-    /** Whether the data has queues, schedules or state machines, whose next steps the replies do not show. */
+    /** Whether the data has queues, schedules, state machines or carried entries, whose next steps the replies do not show. */
     static boolean hasWork(StoredData data) {
-        return Set.of("queues", "retries", "rules").contains(data.name());
+        return Set.of("queues", "retries", "rules", "carried").contains(data.name());
     }
 
     /** Only a checkpoint holds the state of {@code orders}, while that of {@code returns} is replayed from the log. */
     static void assertWorkContinues(StoredData data, ProcessCluster node) throws Exception {
+        if (data.name().equals("carried")) {
+            assertEntriesAreCarriedAgain(data, node);
+            return;
+        }
         StoredRelease release = data.release();
         for (String stream : List.of("orders", "returns")) {
             switch (data.name()) {
@@ -49,6 +54,16 @@ final class StoredContents {
         if (release.isAtLeast(StoredRelease.V0_10)) {
             StoredMachines.assertReplicaAndElectionContinue(node);
         }
+        if (release.isAtLeast(StoredRelease.V0_11)) {
+            StoredMachines.assertVerdictsAndTicksContinue(node);
+        }
+    }
+
+    private static void assertEntriesAreCarriedAgain(StoredData data, ProcessCluster node) throws IOException {
+        long lastIndex = node.figure(1, "last_index");
+        ToolRun.client(node, "", "erase", "--yes").expect(0, "");
+        assertTrue(node.figure(1, "first_stored_index") > lastIndex, "the release's files are deleted");
+        assertSameReplies(data, node);
     }
 
     private static void assertRulesAndJobsContinue(StoredRelease release, ProcessCluster node, String stream) {
@@ -61,6 +76,9 @@ final class StoredContents {
         }
         if (release.isAtLeast(StoredRelease.V0_10)) {
             StoredQueues.assertKeepLastContinues(node, stream + ":latest");
+        }
+        if (release.isAtLeast(StoredRelease.V0_11)) {
+            StoredSettings.assertSettingsStillApply(node, stream);
         }
     }
 }

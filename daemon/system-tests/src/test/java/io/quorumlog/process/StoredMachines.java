@@ -1,5 +1,6 @@
 package io.quorumlog.process;
 
+import static io.quorumlog.process.Requests.assertHolds;
 import static io.quorumlog.process.Requests.call;
 import static io.quorumlog.process.Requests.element;
 import static io.quorumlog.process.Requests.list;
@@ -12,7 +13,6 @@ import io.quorumlog.client.Election;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
 import io.quorumlog.client.StateMachine;
-import io.quorumlog.codec.record.Level;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/** Continues the state machine and the election that a release's examples have stored, with the current classes. */
+/** Continues the state machines and the election that a release has stored, with the current classes. */
 final class StoredMachines {
     private StoredMachines() {}
 
@@ -50,15 +51,38 @@ final class StoredMachines {
     }
 
     static void assertReplicaAndElectionContinue(ProcessCluster nodes) throws Exception {
-        // The library writes only at the level that has protected streams.
-        call(nodes, 1, "LEVEL " + Level.NEWEST);
-        nodes.awaitLevel(Level.NEWEST);
-        try (QuorumLogClient client = QuorumLogClient.builder()
-                .servers(nodes.servers())
-                .timeout(ProcessCluster.PATIENCE)
-                .build()) {
+        try (QuorumLogClient client = connect(nodes)) {
             assertReplicaContinues(client);
             assertElectionContinues(client, nodes);
+        }
+        // Release 0.10 has not protected them.
+        for (String stream : List.of(
+                "machine:store:log", "machine:store:snapshots", "election:service:lease", "election:service:writes")) {
+            assertHolds(call(nodes, 1, "DEL " + stream), "is protected");
+        }
+    }
+
+    private static QuorumLogClient connect(ProcessCluster nodes) {
+        return QuorumLogClient.builder()
+                .servers(nodes.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build();
+    }
+
+    /** This version could apply the refused commands, and must skip them even so, from the snapshot as from the start. */
+    static void assertVerdictsAndTicksContinue(ProcessCluster nodes) {
+        String stored = "timer tick tick timer tick tick newer";
+        Supplier<StoredTally> factory = () -> new StoredTally(StoredTally.TOLERANT_VERSION);
+        try (QuorumLogClient client = connect(nodes);
+                Replica<StoredTally> replayed = Replica.replay(client, StoredTally.NAME, factory);
+                Replica<StoredTally> restored = Replica.open(client, StoredTally.NAME, factory)) {
+            assertEquals(stored, restored.read(StoredTally::history));
+            assertEquals(stored, replayed.read(StoredTally::history));
+
+            StoredTally.runTimer(restored);
+
+            assertEquals(stored + " timer tick tick", replayed.read(StoredTally::history));
+            assertFalse(restored.hasDiverged() || replayed.hasDiverged());
         }
     }
 

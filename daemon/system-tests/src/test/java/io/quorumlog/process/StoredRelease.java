@@ -13,7 +13,8 @@ enum StoredRelease {
     V0_7("6f96e1b"),
     V0_8("63dd37b"),
     V0_9("8ac66fa"),
-    V0_10("04cd5e0");
+    V0_10("04cd5e0"),
+    V0_11("eccebfe");
 
     final String commit;
 
