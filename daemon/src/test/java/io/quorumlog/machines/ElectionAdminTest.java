@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -230,18 +231,38 @@ final class ElectionAdminTest {
     }
 
     @Test
-    void olderElectionStaysOpenToOldCandidatesUntilItIsProtected() throws Exception {
-        grantToOldHolder(7, Duration.ofMillis(1));
-        assertThrows(IllegalStateException.class, () -> ElectionAdmin.protect(NODE.client(), name));
+    void standbyProtectsAnElectionThatAnEarlierReleaseHasStored() {
+        grantToOldHolder(7, LONG_LEASE);
+        machines.call("XADD", writes, "7-1", "quorumlog-election", 1);
+
         join("a", LONG_LEASE);
-        final Lease lease = nextLease();
-        lease.add(output, Map.of("a", "b"));
-        assertFalse(info().isProtected());
+
+        untilTrue("the protection", () -> info().isProtected());
+        assertProtected(machines.leases);
+        assertProtected(writes);
+        assertEquals("old", info().holder());
+    }
+
+    @Test
+    void operatorProtectsAnElectionWithoutCandidatesOrWrites() {
+        grantToOldHolder(7, LONG_LEASE);
 
         ElectionAdmin.protect(NODE.client(), name);
 
         assertProtected(machines.leases);
-        assertProtected(writes);
-        lease.add(output, Map.of("still", "held"));
+    }
+
+    @Test
+    void electionThatCannotBeProtectedWholeStaysUnprotectedAndWorks() throws Exception {
+        grantToOldHolder(7, Duration.ofMillis(1));
+        machines.call("XGROUP", "CREATE", writes, "audit", 0, "MKSTREAM");
+
+        join("a", LONG_LEASE);
+
+        nextLease().add(output, Map.of("a", "b"));
+        assertFalse(info().isProtected());
+        final List<String> warnings = machines.logged(Level.WARNING);
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.getFirst().endsWith("first send XGROUP DESTROY"), warnings::toString);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlog.machines;
 
+import static io.quorumlog.Waiting.PATIENCE;
 import static io.quorumlog.machines.Counter.add;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,9 +13,12 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.Replica;
 import io.quorumlog.client.ServerErrorException;
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.libraries.Wire;
 import io.quorumlog.node.InProcessNode;
+import java.io.IOException;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.logging.Level;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -104,6 +108,59 @@ final class MachineAdminTest {
         assertEquals(3, own.size());
         assertEquals(own, streams().stream().filter(this::isProtected).toList());
         assertTrue(listed().getFirst().isProtected());
+    }
+
+    @Test
+    void openProtectsAnUnprotectedMachine() {
+        create();
+        unprotect();
+
+        final Replica<Counter> replica = fixture.open();
+
+        assertEquals(3, streams().stream().filter(this::isProtected).count());
+        replica.propose(add(1));
+        assertEquals(6L, replica.read(Counter::sum));
+    }
+
+    @Test
+    void openSendsNoChangeToAProtectedMachine() throws IOException {
+        create();
+        final Wire wire = fixture.wire();
+
+        fixture.open(fixture.client(wire, PATIENCE), Counter::new);
+
+        assertEquals(1, wire.requests("XINFO CONFIG").size());
+        assertEquals(List.of(), wire.requests("XPROTECT"));
+    }
+
+    @Test
+    void machineThatCannotBeProtectedOpensWithAWarning() {
+        create();
+        unprotect();
+        fixture.call("XGROUP", "CREATE", fixture.log, "audit", 0);
+
+        final Replica<Counter> replica = fixture.open();
+
+        replica.propose(add(1));
+        assertEquals(6L, replica.read(Counter::sum));
+        assertEquals(0, streams().stream().filter(this::isProtected).count());
+        final List<String> warnings = fixture.logged(Level.WARNING);
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.getFirst().endsWith("first send XGROUP DESTROY"), warnings::toString);
+    }
+
+    @Test
+    void replicaWithoutTheRightToProtectOpensQuietly() throws IOException {
+        create();
+        unprotect();
+        final Wire wire = fixture.wire();
+        wire.once("XOWN", node -> "-NOPERM the user lacks the right manage\r\n");
+
+        final Replica<Counter> replica = fixture.open(fixture.client(wire, PATIENCE), Counter::new);
+
+        assertEquals(5L, replica.read(Counter::sum));
+        assertFalse(wire.requests("XPROTECT").isEmpty());
+        assertEquals(List.of(), fixture.logged(Level.WARNING));
     }
 
     @Test

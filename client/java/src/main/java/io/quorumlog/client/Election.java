@@ -86,7 +86,7 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Joins an election, and returns at once.
+     * Joins an election, and returns at once. The candidate protects an unprotected election from other clients' writes, if it can.
      *
      * @param name matches {@code [A-Za-z0-9._-]{1,100}}
      * @param candidate what {@link #holder} returns for this process; it need not be unique
@@ -241,9 +241,15 @@ public final class Election implements AutoCloseable {
     private void compete() throws InterruptedException {
         final LeaseExpiry expiry = new LeaseExpiry(self);
         final Outage outage = new Outage("this process can't compete for " + streams.leaseStream);
+        boolean hasCheckedProtection = false;
         while (!isClosed()) {
             try {
                 final ElectionStreams.Status status = streams.status();
+                // Without a holder, the election is new, or the stream only has the name of one.
+                if (!hasCheckedProtection && status.holder() != null) {
+                    StreamProtection.ensure(link, streams.leaseStream, streams::protect);
+                    hasCheckedProtection = true;
+                }
                 final long remainingMs = expiry.remainingMs(status, System.nanoTime());
                 lowestToken = Math.max(lowestToken, status.token() + 1);
                 if (remainingMs > 0) {

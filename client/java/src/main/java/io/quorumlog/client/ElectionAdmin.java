@@ -105,19 +105,11 @@ public final class ElectionAdmin {
         }
     }
 
-    /**
-     * Makes the cluster refuse other clients' writes to an election that version 0.10 has created. That includes the candidates of 0.10.
-     *
-     * @throws IllegalStateException if one of those holds the lease
-     */
+    /** Makes the cluster refuse other clients' writes to an election. {@link Election#join} does that too. */
     public static void protect(final QuorumLogClient client, final String name) {
         try (StreamLink link = new StreamLink(client)) {
             final ElectionStreams streams = new ElectionStreams(link, name);
-            final Status status = existing(streams, name);
-            if (status.isHeld() && !status.isEvicted() && status.timeMs() == 0) {
-                throw new IllegalStateException("nothing was changed: the holder of the election '" + name
-                        + "' runs version 0.10, and could no longer renew its lease; upgrade all candidates first");
-            }
+            existing(streams, name);
             streams.protect();
         }
     }

@@ -34,7 +34,7 @@ public record ElectionInfo(
         SILENT,
         /** The holder was evicted, and has not confirmed that its work has ended. */
         EVICTED,
-        /** The holder's library does not record when it renews, or has a newer format. */
+        /** The lease does not record when it was renewed, or has a newer format. */
         UNKNOWN
     }
 }

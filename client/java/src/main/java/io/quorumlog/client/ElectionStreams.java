@@ -143,8 +143,7 @@ final class ElectionStreams {
     }
 
     boolean isProtected() {
-        final Reply config = link.call("XINFO", "CONFIG", leaseStream);
-        return !ReplyError.of(config).lacksStream() && StreamReplies.map(config).containsKey("protected");
+        return StreamProtection.isOn(link, leaseStream);
     }
 
     /** Returns after the next message, or after the given time, or when the status is due again. */
@@ -218,13 +217,11 @@ final class ElectionStreams {
         return link.transaction(List.of(own(), condition, List.of("DEL", leaseStream, writesStream)), endNs);
     }
 
-    /** The lease's stream comes first, because a stream of writes that is created later inherits its protection. */
+    /** Protects both streams or none. A protected lease beside a stream of writes that can't be protected would abort every grant. */
     void protect() {
-        ReplyError.of(link.call("XPROTECT", leaseStream, "ON")).check();
-        final ReplyError error = ReplyError.of(link.call("XPROTECT", writesStream, "ON"));
-        if (!error.lacksStream()) {
-            error.check();
-        }
+        final List<List<Object>> commands = List.of(own(), List.of("XPROTECT", leaseStream, "ON"));
+        final long endNs = link.deadlineNs();
+        StreamLink.repeat(() -> link.transaction(commands, endNs), endNs).check();
     }
 
     /** Returns the command that lets a transaction write to the protected streams, and that protects a new election. */

@@ -56,11 +56,17 @@ public final class MachineAdmin {
         }
     }
 
-    /** Protects a machine that release 0.10 has created, in one atomic step. The replicas of that release can then no longer write to it. */
+    /** Makes the cluster refuse other clients' writes to a machine, in one atomic step. {@link Replica#open} does that too. */
     public static void protect(final QuorumLogClient client, final String name) {
         try (StreamLink link = new StreamLink(client)) {
             new MachineAdmin(link, name).protect();
         }
+    }
+
+    /** Protects the machine if it is not protected, and never fails. */
+    static void ensureProtection(final StreamLink link, final String name) {
+        final MachineAdmin machine = new MachineAdmin(link, name);
+        StreamProtection.ensure(link, machine.log, machine::protect);
     }
 
     /** Deletes a machine's log and snapshots, also on a full disk. Replicas that still run then stop. */
@@ -129,9 +135,7 @@ public final class MachineAdmin {
     }
 
     private boolean isProtected(final String stream) {
-        final Reply settings = link.call("XINFO", "CONFIG", stream);
-        return !ReplyError.of(settings).lacksStream()
-                && StreamReplies.map(settings).containsKey("protected");
+        return StreamProtection.isOn(link, stream);
     }
 
     private MachineInfo existing() {
@@ -147,7 +151,8 @@ public final class MachineAdmin {
         if (hasIndex) {
             commands.add(List.of("XPROTECT", index, "ON"));
         }
-        check(link.transactionInBackground(commands));
+        final long endNs = link.deadlineNs();
+        check(StreamLink.repeat(() -> link.transaction(commands, endNs), endNs));
     }
 
     /** It uses no transaction, because a full disk takes only plain deletions. */

@@ -81,7 +81,8 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
     }
 
     /**
-     * Opens a replica, and creates the machine if its name is new. It waits without a limit until the replica has caught up.
+     * Opens a replica, and creates the machine if its name is new. It waits without a limit until the replica has caught up. It also
+     * protects an unprotected machine from other clients' writes, if it can.
      *
      * @param name matches {@code [A-Za-z0-9._-]{1,100}}
      * @param factory returns a new, empty state on each call, which shares nothing with the others
@@ -113,6 +114,7 @@ public final class Replica<M extends StateMachine> implements AutoCloseable {
         final StreamLink link = new StreamLink(client);
         try {
             final Replica<M> replica = new Replica<>(link, name, factory, version, isReplay);
+            MachineAdmin.ensureProtection(link, name);
             replica.start(heap);
             return replica;
         } catch (Throwable e) {

@@ -4,7 +4,6 @@ import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static io.quorumlog.process.SumReplica.NAME;
 import static io.quorumlog.process.SumReplica.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.client.MachineAdmin;
@@ -13,18 +12,16 @@ import io.quorumlog.client.Replica;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The operator's steps for a state machine: the upgrade from 0.10, a missing refusal, a deletion, and the way back from a backup. */
+/** The operator's steps for a state machine: its protection, a missing refusal, a deletion, and the way back from a backup. */
 @Tag("slow")
 @NullMarked
 final class MachineCliIT {
@@ -54,16 +51,6 @@ final class MachineCliIT {
         return ToolRun.client(cluster, "", words);
     }
 
-    private ToolRun oldReplica(final int awaitedSum) throws IOException {
-        final ProcessBuilder program = Version.previous()
-                .program(
-                        Path.of("target/test-classes"),
-                        SumReplica.class,
-                        cluster.servers(),
-                        Integer.toString(awaitedSum));
-        return ToolRun.run(cluster, program, "");
-    }
-
     private static int snapshots(final QuorumLogClient client) {
         return MachineAdmin.describe(client, NAME).snapshots().size();
     }
@@ -78,30 +65,19 @@ final class MachineCliIT {
     }
 
     @Test
-    void replicaOfThePreviousReleaseRunsBesideANewOneUntilTheMachineIsProtected() throws IOException {
-        oldReplica(1).expect(0, "sum 1,");
+    void unprotectedMachineIsListedAndProtected() throws IOException {
         try (QuorumLogClient client = connect();
                 Replica<SumReplica> replica = Replica.open(client, NAME, SumReplica::new)) {
             replica.propose(command("10"));
-            untilTrue("a snapshot of the new replica", () -> {
-                client.command("XADD", LOG, "*", "snapshot", "now");
-                return snapshots(client) >= 2;
-            });
-
-            final CompletableFuture<Void> answer = CompletableFuture.runAsync(() -> {
-                untilTrue("the old replica's command", () -> replica.read(SumReplica::sum) == 12);
-                replica.propose(command("100"));
-            });
-            oldReplica(112).expect(0, "sum 112, diverged false");
-            answer.join();
-            assertFalse(streams(client).stream().anyMatch(stream -> isProtected(client, stream)));
-
+            untilTrue("the first snapshot", () -> snapshots(client) == 1);
+            streams(client).forEach(stream -> client.command("XPROTECT", stream, "OFF"));
             cli("machine", "list").expect(0, "\tunprotected\n");
+
             cli("machine", "protect", NAME).expect(0, "protected the machine 'sum'");
 
-            oldReplica(0).expect(1, REMEDY);
-            replica.propose(command("1000"));
-            assertEquals(1112L, replica.read(SumReplica::sum));
+            assertTrue(streams(client).stream().allMatch(stream -> isProtected(client, stream)));
+            replica.propose(command("1"));
+            assertEquals(11L, replica.read(SumReplica::sum));
         }
     }
 

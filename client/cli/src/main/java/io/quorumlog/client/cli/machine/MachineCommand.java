@@ -31,7 +31,7 @@ public final class MachineCommand {
                 case "protect" -> {
                     final String name = arguments(1, session, words).getFirst();
                     MachineAdmin.protect(session.client(), name);
-                    printer.line("protected the machine '" + name + "'; replicas of 0.10 can no longer write to it");
+                    printer.line("protected the machine '" + name + "'");
                 }
                 case "delete" -> delete(arguments(1, session, words).getFirst(), session, options, printer);
                 case "refuse" -> refuse(arguments(2, session, words), session, printer);
