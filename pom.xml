@@ -731,7 +731,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/04cd5e0/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/eccebfe/api.jar</path>
               </file>
             </oldVersion>
             <parameter>

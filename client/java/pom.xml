@@ -64,11 +64,6 @@
               <include>io.quorumlog.client</include>
               <include>io.quorumlog.codec.resp</include>
             </includes>
-            <!-- Java makes an interface's records public, but no program can reach those of a package-private one. -->
-            <excludes>
-              <exclude>io.quorumlog.client.MachineMessage$Commands</exclude>
-              <exclude>io.quorumlog.client.MachineMessage$Mark</exclude>
-            </excludes>
           </parameter>
         </configuration>
       </plugin>

@@ -58,13 +58,6 @@
             <includes>
               <include>io.quorumlog.jobs</include>
             </includes>
-            <!-- These were members of a package-private interface, so no program could use them. -->
-            <excludes>
-              <exclude>io.quorumlog.jobs.JobStore$Action</exclude>
-              <exclude>io.quorumlog.jobs.JobStore$Answer</exclude>
-              <exclude>io.quorumlog.jobs.JobStore$Effect</exclude>
-              <exclude>io.quorumlog.jobs.JobStore$Page</exclude>
-            </excludes>
           </parameter>
         </configuration>
       </plugin>

@@ -123,17 +123,6 @@
             <includes>
               <include>io.quorumlog.spring</include>
             </includes>
-            <!-- Spring binds these records through their canonical constructors. Release 0.10 also had these shorter ones, and one more property. -->
-            <excludes>
-              <exclude>io.quorumlog.spring.OutboxProperties#OutboxProperties(boolean,boolean,java.time.Duration,java.time.Duration,org.springframework.util.unit.DataSize)</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties#QuorumLogProperties(java.util.List,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.time.Duration,java.time.Duration,boolean,java.util.Map,java.util.Map)</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties#QuorumLogProperties(java.util.List,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.time.Duration,java.time.Duration,boolean,java.util.Map,java.util.Map,io.quorumlog.spring.OutboxProperties,boolean)</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties#transactionWarningEnabled()</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties$Queue#QuorumLogProperties$Queue(java.lang.String,java.time.Duration,java.time.Duration,java.lang.Integer,java.lang.Integer,java.lang.String,java.lang.Integer,java.time.Duration)</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties$Queue#QuorumLogProperties$Queue(java.lang.String,java.time.Duration,java.time.Duration,java.lang.Integer,java.lang.Integer,java.lang.String,java.lang.Integer,java.time.Duration,boolean,java.lang.Integer)</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties$Queue#QuorumLogProperties$Queue(java.lang.String,java.time.Duration,java.time.Duration,java.lang.Integer,java.lang.Integer,java.lang.String,java.lang.Integer,java.time.Duration,boolean,java.lang.Integer,boolean,java.time.Duration)</exclude>
-              <exclude>io.quorumlog.spring.QuorumLogProperties$Recurring#QuorumLogProperties$Recurring(java.lang.String,java.lang.String,java.time.ZoneId,java.time.Duration,java.util.Map)</exclude>
-            </excludes>
           </parameter>
         </configuration>
       </plugin>

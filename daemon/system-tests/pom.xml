@@ -165,20 +165,24 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>libraries-of-04cd5e0</id>
+            <id>libraries-of-eccebfe</id>
             <phase>generate-test-resources</phase>
             <goals>
               <goal>copy</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/old/04cd5e0/lib</outputDirectory>
+              <outputDirectory>${project.build.directory}/old/eccebfe/lib</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.23.1</version></artifactItem>
                 <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.4.7</version></artifactItem>
                 <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.4.7</version><classifier>native</classifier></artifactItem>
                 <artifactItem><groupId>com.github.marianobarrios</groupId><artifactId>tls-channel</artifactId><version>0.10.1</version></artifactItem>
                 <artifactItem><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>1.5.0</version></artifactItem>
+                <artifactItem><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version></artifactItem>
                 <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-config</artifactId><version>1.10.0</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.10.0</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.10.0</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-bytes</artifactId><version>2026.4</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-core</artifactId><version>2026.5</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-queue</artifactId><version>2026.4</version></artifactItem>
@@ -186,12 +190,13 @@
                 <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-wire</artifactId><version>2026.6</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>compiler</artifactId><version>2026.2</version></artifactItem>
                 <artifactItem><groupId>net.openhft</groupId><artifactId>posix</artifactId><version>2026.2</version></artifactItem>
-                <artifactItem><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>2.6.1</version></artifactItem>
+                <artifactItem><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>2.7.2</version></artifactItem>
+                <artifactItem><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId><version>1.15.0</version></artifactItem>
                 <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></artifactItem>
                 <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>1.87</version></artifactItem>
                 <artifactItem><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>1.87</version></artifactItem>
                 <artifactItem><groupId>org.jline</groupId><artifactId>jline</artifactId><version>4.7.1</version></artifactItem>
-                <artifactItem><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version></artifactItem>
+                <artifactItem><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
                 <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></artifactItem>
               </artifactItems>

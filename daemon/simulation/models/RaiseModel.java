@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three members upgrade a cluster whose log is below level 12. They hold elections, replicate one entry at a time, replace
+ * Three members upgrade a cluster whose log is below the oldest level. They hold elections, replicate one entry at a time, replace
  * conflicting entries, crash, and restart with the next version, in every possible order.
  *
  * <p>In every reachable state, nothing that a new leader wrote may precede the raise in any log. A new leader must be able to
@@ -28,9 +28,9 @@ final class RaiseModel {
     }
 
     private enum Version {
-        /** It allows less than level 12, so a leader whose log has the raise sends it nothing. */
+        /** It allows less than the oldest level, so a leader whose log has the raise sends it nothing. */
         OLD,
-        /** It allows level 12, but raises the level only by command. */
+        /** It allows the oldest level, but raises the level only by command. */
         PREVIOUS,
         NEW
     }
@@ -38,7 +38,7 @@ final class RaiseModel {
     private enum Kind {
         OLD_FORMAT,
         RAISE,
-        /** Any other entry of a new leader, which has no gates for the levels below 12. */
+        /** Any other entry of a new leader, which has no gates for the levels below the oldest. */
         NEW_FORMAT
     }
 

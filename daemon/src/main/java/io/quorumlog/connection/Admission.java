@@ -26,19 +26,6 @@ public final class Admission {
         };
     }
 
-    /**
-     * Admits a request that needs a feature level. The refusal is final, because a node that knows only a lower level
-     * first catches up with the leader. So no such request is forwarded to a leader that does not know it.
-     */
-    public static @Nullable Outcome level(final Command command, final int needed, final CommandContext context) {
-        final int level = context.consensus().level();
-        if (level >= needed) {
-            return null;
-        }
-        final Outcome wait = freshRead(command, context);
-        return wait != null ? wait : context.fail(LevelMessages.needs(command.toString(), needed, level));
-    }
-
     private static @Nullable Outcome freshRead(final Command command, final CommandContext context) {
         final Outcome turn = context.replyTurn();
         return turn == Outcome.TAKEN ? confirm(command, context) : turn;

@@ -1,8 +1,5 @@
 package io.quorumlog.connection;
 
-import io.quorumlog.codec.command.Command;
-import org.jspecify.annotations.Nullable;
-
 /** What a connection knows of its transaction. */
 public interface QueuedCommands {
     /** The value for a connection that has never sent MULTI or WATCH. */
@@ -16,11 +13,6 @@ public interface QueuedCommands {
     /** The number of queued appends and other commands. */
     default int queued() {
         return 0;
-    }
-
-    /** A queued command that needs the newest feature level; null if there is none. */
-    default @Nullable Command commandOfNewestLevel() {
-        return null;
     }
 
     /** Makes EXEC fail, with the first reason given. */

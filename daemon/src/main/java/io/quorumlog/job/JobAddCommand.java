@@ -1,7 +1,6 @@
 package io.quorumlog.job;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.stream.IdmpOptions;
 import io.quorumlog.command.stream.Replacement;
@@ -11,7 +10,6 @@ import io.quorumlog.request.CommandError;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Value;
-import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.JobId;
 import io.quorumlog.stream.JobRow;
@@ -65,9 +63,6 @@ final class JobAddCommand extends JobWriteCommand {
 
     @Override
     Step plan(final Request request, final JobQueue queue) {
-        if (submission.predecessor > 0 && streams.level() < Level.NEWEST) {
-            return refuse(LevelMessages.needs("AFTER", Level.NEWEST, streams.level()));
-        }
         token = submission.token(request);
         final StreamId remembered = new StreamId();
         if (token != null && streams.idmp().find(token, remembered)) {

@@ -29,9 +29,6 @@ final class Predecessors {
 
     /** Plans the marks, which may need the disk. The latest job is {@link Job#UNKNOWN} if the submission takes its place. */
     void find(final ScheduleKey key, final Job latest) {
-        if (!marks.isAllowed()) {
-            return;
-        }
         add(latest);
         JobId position = new JobId(key, 0);
         for (int step = 0; step < STEPS; step++) {

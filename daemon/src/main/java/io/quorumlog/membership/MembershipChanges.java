@@ -72,7 +72,7 @@ public final class MembershipChanges {
         return lacksSpace.test(member.id()) ? "disk" : "";
     }
 
-    /** Tries to carry out a request. The caller checks that this member leads, and the feature level. */
+    /** Tries to carry out a request. The caller checks that this member leads. */
     public ChangeResult request(final ChangeRequest request, final long nowNs) {
         final Membership membership = raft.membership();
         final MembersEntry current = membership.isChanged() ? membership.entry() : founders(membership);

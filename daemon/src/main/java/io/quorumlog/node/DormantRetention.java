@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * can be far beyond its limits without anybody having meant that.
  *
  * <p>Each node checks only its own settings, because the most generous value among the members applies. But any member's disk can
- * trigger {@code retain-free-bytes}, and a member of the previous release checks nothing, so that limit is accepted only without peers.
+ * trigger {@code retain-free-bytes}, and a node knows only its own, so that limit is accepted only without peers.
  */
 @NullMarked
 final class DormantRetention {

@@ -1,6 +1,5 @@
 package io.quorumlog.space;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Raft;
@@ -75,7 +74,7 @@ final class CarryPolicy {
     /** The first plain entry that is known to be impossible to carry, or else the first index that is not committed. */
     long barrier() {
         final long first = firstPlain();
-        if (first > raft.commitIndex() || log.level() < Level.PLAIN_RUNS) {
+        if (first > raft.commitIndex()) {
             return first;
         }
         if (damagedIndex >= first) {
@@ -102,13 +101,9 @@ final class CarryPolicy {
             return "plain entry " + barrier + " is damaged; TRIM " + (barrier + 1)
                     + " deletes it, together with the plain entries before it";
         }
-        final String trim = "stop their producers, and send TRIM " + (log.lastClientIndexAtMost(raft.commitIndex()) + 1)
+        return "the files hold more plain entries than retain-bytes and retain-free-bytes allow to copy; remove those settings, or "
+                + "stop their producers, and send TRIM " + (log.lastClientIndexAtMost(raft.commitIndex()) + 1)
                 + " if you no longer need them";
-        return log.level() < Level.PLAIN_RUNS
-                ? "the files hold plain entries that are not trimmed; run the command 'level " + Level.PLAIN_RUNS
-                        + "' so that they can be copied, or " + trim
-                : "the files hold more plain entries than retain-bytes and retain-free-bytes allow to copy; remove those settings, or "
-                        + trim;
     }
 
     /** How far compaction may trim. Young entries stay unless it is urgent, because only the original files answer a writer's repeat. */

@@ -1,6 +1,5 @@
 package io.quorumlog.space;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -62,14 +61,10 @@ final class GatheringPolicy {
         if (capacity.memberWithoutSpare() != null) {
             return Obstacle.LOW_DISK;
         }
-        final boolean freesOriginals = log.compaction() == Compaction.ON && !isCompactionHeld();
+        final boolean freesOriginals = log.compaction() == Compaction.ON;
         return isSparing && !freesOriginals && log.bytes() >= capacity.smallestDisk().diskBytes / LOG_SHARE
                 ? Obstacle.LARGE_LOG
                 : Obstacle.NONE;
-    }
-
-    private boolean isCompactionHeld() {
-        return log.level() < Level.PLAIN_RUNS && log.lastClientIndex() >= Math.max(1, log.nextFirstIndex());
     }
 
     NodeStatus.Gathering status(final Gatherer gatherer) {
@@ -95,9 +90,6 @@ final class GatheringPolicy {
             case LARGE_LOG ->
                 "the log takes a tenth of the disk of member " + capacity.smallestDisk().member
                         + "; to continue, set gathering=on, or free the originals with "
-                        + (isCompactionHeld()
-                                ? "TRIM " + (log.lastClientIndex() + 1) + ", which deletes the plain entries, and "
-                                : "")
                         + "COMPACTION on, which shortens the history of READ ... ALL";
         };
     }

@@ -474,13 +474,11 @@ final class MemberCapacity {
         return 2 * able > directory.members().voters() ? best.member : 0;
     }
 
-    /** A member that runs 0.10 reports its free space only if it has a table. Otherwise it only says whether it is nearly full. */
     private boolean hasAmpleRoom(final Capacity follower) {
         return host.isConnected(follower.member)
                 && nowNs <= follower.currentUntilNs
-                && (follower.state == Capacity.State.UNKNOWN
-                        ? isNearlyFull() && !follower.isNearlyFull
-                        : room(follower, DiskUse.MESSAGES) >= 0);
+                && follower.state != Capacity.State.UNKNOWN
+                && room(follower, DiskUse.MESSAGES) >= 0;
     }
 
     /** If only this leader's disk keeps the cleaner from copying, the follower with the most space for copies; otherwise 0. */

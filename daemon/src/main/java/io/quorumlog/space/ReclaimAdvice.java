@@ -1,7 +1,6 @@
 package io.quorumlog.space;
 
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.state.Compaction;
@@ -89,13 +88,7 @@ final class ReclaimAdvice {
     /** The advice to send the {@link #command}; empty if no command is needed. */
     String forGarbage() {
         final String command = command();
-        if (command.isEmpty()) {
-            return "";
-        }
-        return describe(command, deletesPlain)
-                + (deletesPlain && log.level() < Level.PLAIN_RUNS
-                        ? ". To keep those entries, raise the cluster to feature level " + Level.PLAIN_RUNS + " instead"
-                        : "");
+        return command.isEmpty() ? "" : describe(command, deletesPlain);
     }
 
     private static String describe(final String command, final boolean deletesPlainEntries) {
@@ -120,8 +113,7 @@ final class ReclaimAdvice {
         if (isBlocked) {
             knownCommand = "TRIM " + (needsForcedCleaning() || isOff ? end : log.lastClientIndexAtMost(end - 1) + 1);
         } else if (needsForcedCleaning()) {
-            // Below the level, no plain entry precedes the index, because it would have been the barrier.
-            knownCommand = "TRIM " + end + (log.level() >= Level.PLAIN_RUNS ? " KEEP" : "");
+            knownCommand = "TRIM " + end + " KEEP";
         } else {
             knownCommand = isOff ? "COMPACTION auto" : "";
         }

@@ -126,7 +126,7 @@ final class Retention {
      * read the log.
      */
     boolean compact(final Raft raft, final long firstIndex) {
-        // While there is nothing to keep, the plain trim point follows, and the entry needs no feature level.
+        // While there is nothing to keep, the plain trim point follows.
         return propose(raft, firstIndex, log.keepsPlainBelow(firstIndex)) != Raft.NOT_ACCEPTED;
     }
 

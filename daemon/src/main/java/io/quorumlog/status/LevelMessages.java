@@ -32,12 +32,6 @@ public final class LevelMessages {
                 + ": run the command 'level " + Level.OLDEST + "'";
     }
 
-    /** The error for a request that needs a higher level than the cluster has. */
-    public static String needs(final String request, final int needed, final int now) {
-        return "ERR " + request + " needs feature level " + needed + ", but the cluster has level " + now
-                + "; upgrade all members, and run: level " + needed;
-    }
-
     /** Why the level can't be raised to another one; null if it can. */
     public static @Nullable String refusal(final NodeStatus status, final long wanted) {
         if (wanted > Level.NEWEST) {

@@ -3,9 +3,7 @@ package io.quorumlog.stream;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.TableEntry;
-import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
@@ -58,7 +56,7 @@ public final class IdmpRows {
     /** The size of a stream that has no explicit one, and so gets extra IDs. */
     private static final int AUTOMATIC = 0;
 
-    /** How an explicit size of 100 is stored. Level 12 stores its default as a plain 100, which therefore means the default. */
+    /** How an explicit size of 100 is stored. Level 12 has stored its default as a plain 100, which therefore means the default. */
     private static final int EXPLICIT_HUNDRED = -GUARANTEED_IDS;
 
     /** A longer lap leaves half of the budget for extra IDs to shorter ones. */
@@ -70,7 +68,6 @@ public final class IdmpRows {
     /** Extra IDs may take the table's size divided by this, in addition to it. */
     private static final int EXTRA_SHARE = 8;
 
-    private final ReplicaLog log;
     private final RowMap rows;
     private final Proposer proposer;
     private final StreamRow stream;
@@ -81,13 +78,7 @@ public final class IdmpRows {
     private int seconds;
     private int maxIds;
 
-    IdmpRows(
-            final ReplicaLog log,
-            final RowMap rows,
-            final Proposer proposer,
-            final StreamRow stream,
-            final LongSupplier tableBytes) {
-        this.log = log;
+    IdmpRows(final RowMap rows, final Proposer proposer, final StreamRow stream, final LongSupplier tableBytes) {
         this.tableBytes = tableBytes;
         this.rows = rows;
         this.proposer = proposer;
@@ -105,12 +96,8 @@ public final class IdmpRows {
         seconds = exists ? row.buffer().getInt(row.valueOffset(), LITTLE_ENDIAN) : DEFAULT_SECONDS;
         final int size =
                 exists ? row.buffer().getInt(row.valueOffset() + Integer.BYTES, LITTLE_ENDIAN) : GUARANTEED_IDS;
-        maxIds = isDefault(size) ? AUTOMATIC : Math.abs(size);
+        maxIds = size == GUARANTEED_IDS ? AUTOMATIC : Math.abs(size);
         return exists;
-    }
-
-    private boolean isDefault(final int storedSize) {
-        return storedSize == GUARANTEED_IDS && log.level() >= Level.NEWEST;
     }
 
     /** How many of a producer's IDs a stream with this size always remembers. Clients size their repeats by it. */
@@ -141,7 +128,7 @@ public final class IdmpRows {
         buffer.putInt(SETTINGS_KEY_LENGTH, newSeconds, LITTLE_ENDIAN);
         buffer.putInt(
                 SETTINGS_KEY_LENGTH + Integer.BYTES,
-                isDefault(newMaxIds) ? EXPLICIT_HUNDRED : newMaxIds,
+                newMaxIds == GUARANTEED_IDS ? EXPLICIT_HUNDRED : newMaxIds,
                 LITTLE_ENDIAN);
         proposer.put(buffer, SETTINGS_KEY_LENGTH, 2 * Integer.BYTES);
     }

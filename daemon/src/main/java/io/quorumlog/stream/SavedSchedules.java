@@ -2,7 +2,6 @@ package io.quorumlog.stream;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.Proposer;
@@ -67,11 +66,6 @@ public final class SavedSchedules {
         this.streams = streams;
     }
 
-    /** Whether the feature level allows these rows. */
-    public boolean isEnabled() {
-        return log.level() >= Level.NEWEST;
-    }
-
     /** Does not allocate. */
     public boolean exists() {
         keyLength = Math.min(MAX_KEY_LENGTH, streams.row().keyLength);
@@ -118,21 +112,15 @@ public final class SavedSchedules {
         return true;
     }
 
-    /** Saves a schedule that was set below the feature level, if that is possible now. */
+    /** Saves a schedule that was set below feature level 13, if that is possible now. */
     public void catchUp(final Schedule schedule) {
-        if (isEnabled()
-                && !exists()
-                && streams.room().has(TableRoom.Use.MESSAGE)
-                && proposer.reserve(0, 0, SAVE_BYTES)) {
+        if (!exists() && streams.room().has(TableRoom.Use.MESSAGE) && proposer.reserve(0, 0, SAVE_BYTES)) {
             save(schedule, streams.schedules().keys().field());
         }
     }
 
     /** The caller has reserved {@link #SAVE_BYTES}. */
     void save(final Schedule schedule, final @Nullable UnsafeBuffer keyField) {
-        if (!isEnabled()) {
-            return;
-        }
         forget();
         final List<UnsafeBuffer> names = new ArrayList<>(List.of(schedule.field(), schedule.target()));
         if (keyField != null) {

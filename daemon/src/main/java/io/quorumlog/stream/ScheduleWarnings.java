@@ -14,7 +14,6 @@ public final class ScheduleWarnings {
     private final Streams streams;
     private final WarningLimit unreadable = new WarningLimit(MINUTE_NS);
     private final WarningLimit late = new WarningLimit(MINUTE_NS);
-    private final WarningLimit ended = new WarningLimit(MINUTE_NS);
     private final WarningLimit keyless = new WarningLimit(MINUTE_NS);
     private final WarningLimit keysCleared = new WarningLimit(MINUTE_NS);
     private final WarningLimit distant = new WarningLimit(MINUTE_NS);
@@ -74,13 +73,6 @@ public final class ScheduleWarnings {
     public void onLate(final String reason) {
         if (allows(late)) {
             log.accept("scheduled messages of " + stream() + " are late: " + reason);
-        }
-    }
-
-    public void onEnded() {
-        if (ended.allows(stream().hashCode(), nowNs)) {
-            log.accept(stream() + " has lost its SCHEDULE, which survives FLUSHALL only from feature level 13."
-                    + " Its new messages do not move until you set SCHEDULE again");
         }
     }
 

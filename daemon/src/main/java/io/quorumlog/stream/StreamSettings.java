@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What XCFGSET sets.
  *
- * @param idmpMaxIds 0 unless IDMP-MAXSIZE is set, or the feature level allows no extra IDs
+ * @param idmpMaxIds 0 unless IDMP-MAXSIZE is set
  * @param maxAgeMs 0 if there is no limit
  * @param keyField the value of REPLACEBY, which is suspended without a schedule
  */

@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The streams that one attempt at a transaction has named with XOWN. They follow the first one: if that is protected, or the transaction
- * has created it, they all become protected. An unprotected machine thus stays open to the libraries that send no XOWN.
+ * has created it, they all become protected.
  */
 final class OwnedStreams {
     /** One XOWN. {@code firstNumber} is the first stream's number before the transaction, or 0 if it did not exist. */

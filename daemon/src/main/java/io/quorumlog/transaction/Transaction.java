@@ -65,7 +65,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     private @Nullable TransactionReads reads;
 
     private boolean hasLongReply;
-    private @Nullable Command commandOfNewestLevel;
+    private @Nullable Command lastCommand;
 
     /** Whether the last discarded attempt lacked table space for a tracked job. */
     boolean awaitsJobRoom;
@@ -172,9 +172,7 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         buffer.putLong(at, COMMAND);
         buffer.putInt(at + Long.BYTES, length);
         request.encode(buffer, at + HEADER_LENGTH);
-        if (request.command().is(CommandFlag.NEEDS_NEWEST_LEVEL)) {
-            commandOfNewestLevel = request.command();
-        }
+        lastCommand = request.command();
         hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
         commands++;
         commandBytes += length;
@@ -287,9 +285,9 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
         return hasLongReply;
     }
 
-    @Override
-    public @Nullable Command commandOfNewestLevel() {
-        return commandOfNewestLevel;
+    /** Whether this command is all that is queued. */
+    boolean hasOnly(final Command command) {
+        return appends == 0 && commands == 1 && lastCommand == command;
     }
 
     private int lengthAt(final int at) {
@@ -306,7 +304,6 @@ final class Transaction implements QueuedCommands, Transactions.Outgoing {
     public void end() {
         isOpen = false;
         mayOnlyRepeat = false;
-        commandOfNewestLevel = null;
         watched.clear();
         release();
     }

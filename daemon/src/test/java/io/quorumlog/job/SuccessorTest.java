@@ -2,9 +2,6 @@ package io.quorumlog.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.replica.SingleMember;
-import io.quorumlog.table.TableLimits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,12 +72,8 @@ class SuccessorTest extends TrackedQueueFixture {
     }
 
     @Test
-    void needsOneSerialAndLevel13() {
+    void needsOneSerial() {
         assertRefused("ERR", "AFTER", "XJOBADD q k AFTER 0 FIELDS");
         assertRefused("ERR", "syntax", "XJOBADD q k AFTER 1 AFTER 2 FIELDS");
-
-        member = new SingleMember(2 << 20, TableLimits.DEFAULT, Level.OLDEST);
-        declare("q");
-        assertRefused("ERR", "level 13", "XJOBADD q k AFTER 1 FIELDS");
     }
 }

@@ -4,10 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.RowKind;
-import io.quorumlog.table.TableLimits;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -194,18 +191,14 @@ class SupersededJobTest extends TrackedQueueFixture {
     }
 
     @Test
-    void level12StoresNoMarkButALaterReplacementReachesTheJob() {
-        member = new SingleMember(2 << 20, TableLimits.DEFAULT, Level.OLDEST);
-        declare("q");
+    void laterReplacementReachesAJobThatLevel12HasLeftWithoutAMark() {
         startOldJob();
         final String successor = submit("k", REPLACE + 2);
+        member.clearRows(RowKind.SUPERSEDED_JOB);
         run("XNACK q g FAIL IDS 1 " + oldMessage + " DELAY " + HOUR_MS);
-        assertEquals(0, marks());
         assertEquals("retrying", state(old));
 
-        member.maxLevel = Level.NEWEST;
         member.restart();
-        run("LEVEL " + Level.NEWEST);
         assertEquals("2 " + serial(successor), ask("XJOBADD q k " + REPLACE + 3));
         assertOldJobIsCanceled();
     }

@@ -710,7 +710,7 @@ class PeerLinksTest {
         assertEquals(MessageKind.HANDSHAKE, nextKind(socket));
         assertTrue(endsSoon(socket));
         await().atMost(TestNode.PATIENCE)
-                .until(() -> String.join("\n", capture.lines()).contains("needs level 12: upgrade that member"));
+                .until(() -> String.join("\n", capture.lines()).contains("needs level 13: upgrade that member"));
         assertEquals(List.of(), node.events());
     }
 

@@ -46,7 +46,7 @@ final class NodeConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, set at least 12 or remove the setting", "11, set at least 12 or remove", "14, from 12 to 13"})
+    @CsvSource({"1, set at least 13 or remove the setting", "12, set at least 13 or remove", "15, from 13 to 14"})
     void maxLevelOutsideTheServedLevelsIsRefused(final int level, final String remedy) {
         final String message = assertThrows(
                         ConfigException.class,

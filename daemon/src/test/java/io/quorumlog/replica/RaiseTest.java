@@ -23,7 +23,7 @@ final class RaiseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 5, 11})
+    @ValueSource(ints = {1, 2, 5, 11, 12})
     void firstEntryOfALeaderRaisesAnOlderLogAndNoFurther(final int level) {
         final ScriptedCluster cluster = ScriptedCluster.atLevel(3, level);
         cluster.awaitAllFollow().ask("APPEND old");
@@ -51,9 +51,9 @@ final class RaiseTest {
         assertEquals(
                 RecordKind.NO_OP,
                 leader.log.reader().next(new EntryCursor(last + 1)).kind());
-        assertEquals("*2 :12 :13", leader.ask("LEVEL"));
-        leader.ask("LEVEL 13");
-        assertEquals("*2 :13 :13", leader.ask("LEVEL"));
+        assertEquals("*2 :13 :14", leader.ask("LEVEL"));
+        leader.ask("LEVEL 14");
+        assertEquals("*2 :14 :14", leader.ask("LEVEL"));
     }
 
     @Test
@@ -75,12 +75,12 @@ final class RaiseTest {
 
     @Test
     void followerOfALeaderBelowTheOldestLevelNamesTheRemedy() {
-        final ScriptedCluster cluster = ScriptedCluster.atLevel(3, 11).forwarding();
+        final ScriptedCluster cluster = ScriptedCluster.atLevel(3, 12).forwarding();
         final Member follower = cluster.except(cluster.awaitAllFollow()).get(0);
 
         for (final String read : List.of("XLEN s", "READ 1 FRESH")) {
             assertEquals(
-                    "-ERR the cluster is at feature level 11, but this node needs level 12: run the command 'level 12'",
+                    "-ERR the cluster is at feature level 12, but this node needs level 13: run the command 'level 13'",
                     follower.ask(read));
         }
         assertTrue(follower.ask("XADD s * f v").startsWith("-NOTLEADER"));
@@ -89,11 +89,11 @@ final class RaiseTest {
     @Test
     void olderMembersAreRefusedEvenBeforeTheRaise() {
         final Replica replica = ScriptedCluster.atLevel(3, 5).members.get(0).replica;
-        final String need = "it allows only level 11, but this version needs level 12: ";
+        final String need = "it allows only level 12, but this version needs level 13: ";
 
-        assertEquals(need + "upgrade that member", replica.levelRefusal(11, 11));
-        assertTrue(replica.levelRefusal(11, 12).startsWith(need + "set max-level=12 on that member"));
-        assertNull(replica.levelRefusal(12, 12));
+        assertEquals(need + "upgrade that member", replica.levelRefusal(12, 12));
+        assertTrue(replica.levelRefusal(12, 13).startsWith(need + "set max-level=13 on that member"));
+        assertNull(replica.levelRefusal(13, 13));
         assertEquals(Level.OLDEST, replica.neededLevel());
     }
 
@@ -105,7 +105,7 @@ final class RaiseTest {
 
         member.restart();
 
-        assertEquals("*2 :12 :13 :0", member.ask("LEVEL", "XLEN s"));
+        assertEquals("*2 :13 :14 :0", member.ask("LEVEL", "XLEN s"));
     }
 
     @Test

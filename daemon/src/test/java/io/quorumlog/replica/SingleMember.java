@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.MemoryRecordStream;
@@ -20,12 +21,16 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.stream.index.MessageCursor;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.RowKind;
 import io.quorumlog.table.TableLimits;
 import io.quorumlog.warmup.FakeAddresses;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** A real replica that is alone in its cluster, with files in memory and a simulated clock. */
 public final class SingleMember {
@@ -154,6 +159,19 @@ public final class SingleMember {
     public void assertError(final String prefix, final String request) {
         final String reply = ask(request);
         assertTrue(reply.startsWith("-" + prefix), request + ": " + reply);
+    }
+
+    /** Changes the table without a command, to leave rows as an earlier release has stored them. No iteration follows. */
+    public void changeRows(final Consumer<Proposer> change) {
+        final Proposer proposer = replica.sessions().node().ports().proposer();
+        assertTrue(proposer.reserve(0, 0, TableEntry.MAX_ROW_BYTES));
+        change.accept(proposer);
+        proposer.endBatch();
+    }
+
+    /** Does the same to remove all rows of a kind that the earlier release did not have. */
+    public void clearRows(final RowKind kind) {
+        changeRows(proposer -> proposer.clear(new UnsafeBuffer(new byte[] {kind.type}), 1));
     }
 
     /** Counts the stored entries of a kind. */

@@ -366,7 +366,7 @@ class ClientSessionAuthTest {
 
     @Test
     void whoLogsInAnewIsWhoHeSaidLast() {
-        final FakeClient client = client("admin").line("AUTH reader redaer", "LEVEL 13");
+        final FakeClient client = client("admin").line("AUTH reader redaer", "LEVEL 14");
 
         assertEquals("+OK\r\n" + refusal(Command.LEVEL, Permission.READ), client.replies());
     }
@@ -434,8 +434,8 @@ class ClientSessionAuthTest {
         final ClientInfo neighbour = new ClientInfo("127.0.0.1:40000", true, null);
         for (final AccessPolicy.Anonymous anonymous : AccessPolicy.Anonymous.values()) {
             guard(anonymous);
-            final FakeClient near = new FakeClient(sessions, neighbour).line("LEVEL 13");
-            final FakeClient far = client().line("LEVEL 13");
+            final FakeClient near = new FakeClient(sessions, neighbour).line("LEVEL 14");
+            final FakeClient far = client().line("LEVEL 14");
 
             assertEquals(anonymous == AccessPolicy.Anonymous.NONE ? NOAUTH : ":3\r\n", near.replies(), anonymous::name);
             assertEquals(anonymous == AccessPolicy.Anonymous.ANY ? ":3\r\n" : NOAUTH, far.replies(), anonymous::name);
@@ -582,11 +582,11 @@ class ClientSessionAuthTest {
 
     @Test
     void whoChangesTheClusterIsNamed() {
-        log.level = 12;
-        log.nextLevel = 12;
-        client("admin").line("LEVEL 13").turn();
         log.level = 13;
-        final FakeClient admin = client("admin").line("TRIM 2", "LEVEL", "LEVEL 13", "TRANSFER 1", "TRANSFER 3");
+        log.nextLevel = 13;
+        client("admin").line("LEVEL 14").turn();
+        log.level = 14;
+        final FakeClient admin = client("admin").line("TRIM 2", "LEVEL", "LEVEL 14", "TRANSFER 1", "TRANSFER 3");
         FakeLogs.commitAll(log, admin);
         guard(AccessPolicy.Anonymous.ANY);
         client().line("TRIM 3").turn();
@@ -594,7 +594,7 @@ class ClientSessionAuthTest {
         final String place = " from " + SOMEBODY.address();
         assertEquals(
                 List.of(
-                        "LEVEL 13 by admin" + place,
+                        "LEVEL 14 by admin" + place,
                         "TRIM 2 by admin" + place,
                         "TRANSFER 3 by admin" + place,
                         "TRIM 3 by null" + place),

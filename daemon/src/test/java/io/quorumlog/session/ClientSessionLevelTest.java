@@ -12,60 +12,60 @@ class ClientSessionLevelTest {
 
     @BeforeEach
     void begin() {
-        log.level = 12;
-        log.nextLevel = 12;
+        log.level = 13;
+        log.nextLevel = 13;
     }
 
     @Test
     void anyNodeTellsTheLevelAndWhatAllConnectedMembersSpeak() {
-        log.speaks[1] = 12; // which is not connected
+        log.speaks[1] = 13; // which is not connected
         client.line("LEVEL");
         log.connectedMembers = 0b111;
         client.line("level");
-        log.follows(2, 0).speaks[1] = 13;
+        log.follows(2, 0).speaks[1] = 14;
         client.line("LEVEL");
 
-        assertEquals("*2\r\n:12\r\n:13\r\n*2\r\n:12\r\n:12\r\n*2\r\n:12\r\n:13\r\n", client.replies());
+        assertEquals("*2\r\n:13\r\n:14\r\n*2\r\n:13\r\n:13\r\n*2\r\n:13\r\n:14\r\n", client.replies());
     }
 
     @Test
     void levelIsRaisedThoughAMemberIsAway() {
-        log.speaks[1] = 12;
-        client.line("LEVEL 13");
+        log.speaks[1] = 13;
+        client.line("LEVEL 14");
         assertEquals("", client.turn().replies());
 
         assertEquals(":2\r\n", FakeLogs.commitAll(log, client));
-        assertEquals(13, log.nextLevel);
+        assertEquals(14, log.nextLevel);
     }
 
     @Test
     void connectedMemberThatDoesNotSpeakItIsNamed() {
-        log.speaks[2] = 12;
+        log.speaks[2] = 13;
 
-        client.line("LEVEL 13");
+        client.line("LEVEL 14");
 
-        assertEquals("-ERR member 3 supports only level 12: upgrade that member\r\n", client.replies());
+        assertEquals("-ERR member 3 supports only level 13: upgrade that member\r\n", client.replies());
     }
 
     @Test
     void levelInForceIsAnsweredWithItsEntryAndALowerOneRefused() {
-        log.level = 13;
+        log.level = 14;
 
-        client.line("LEVEL 13", "LEVEL 12");
+        client.line("LEVEL 14", "LEVEL 13");
 
-        assertEquals(":3\r\n-ERR the cluster is at feature level 13, which cannot be lowered\r\n", client.replies());
+        assertEquals(":3\r\n-ERR the cluster is at feature level 14, which cannot be lowered\r\n", client.replies());
         assertEquals(1, log.lastIndex());
     }
 
     @Test
     void whatIsNoLevelIsRefused() {
-        client.line("LEVEL 14", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
+        client.line("LEVEL 15", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
 
         assertEquals(
-                "-ERR this version supports feature levels up to 13, not 14\r\n"
-                        + "-ERR this version supports feature levels up to 13, not 9223372036854775807\r\n"
-                        + "-ERR level must be a whole number from 1 to 13, not '0'\r\n"
-                        + "-ERR level must be a whole number from 1 to 13, not 'x'\r\n",
+                "-ERR this version supports feature levels up to 14, not 15\r\n"
+                        + "-ERR this version supports feature levels up to 14, not 9223372036854775807\r\n"
+                        + "-ERR level must be a whole number from 1 to 14, not '0'\r\n"
+                        + "-ERR level must be a whole number from 1 to 14, not 'x'\r\n",
                 client.replies());
     }
 
@@ -73,7 +73,7 @@ class ClientSessionLevelTest {
     void followerNamesTheLeader() {
         log.follows(2, 3);
 
-        client.line("LEVEL 13");
+        client.line("LEVEL 14");
 
         assertEquals("-NOTLEADER 3 [::1]:6503\r\n", client.replies());
     }

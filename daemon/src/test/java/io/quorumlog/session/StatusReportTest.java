@@ -22,8 +22,7 @@ class StatusReportTest {
             durability:fsync
             cluster_id:00112233445566778899aabbccddeeff
             level:1
-            speaks:13
-            level_rises_in_ms:
+            speaks:14
             membership_index:0
             voters:3
             election_timeout_ms:300
@@ -76,7 +75,7 @@ class StatusReportTest {
             """;
     private static final String MEMBERS = """
             # Members
-            member_1:peer=[::1]:5501,client=[::1]:6501,connected=yes,match_index=4,last_contact_ms=0,speaks=13
+            member_1:peer=[::1]:5501,client=[::1]:6501,connected=yes,match_index=4,last_contact_ms=0,speaks=14
             member_2:peer=[::1]:5502,client=[::1]:6502,connected=no,match_index=4,last_contact_ms=17,speaks=,tls=no
             member_3:peer=[::1]:5503,client=[::1]:6503,connected=yes,match_index=4,last_contact_ms=17,speaks=1,tls=yes
             """;

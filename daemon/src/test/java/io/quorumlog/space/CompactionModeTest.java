@@ -127,7 +127,7 @@ class CompactionModeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2,false", "2,true", "5,false", "5,true", "11,false", "12,true"})
+    @CsvSource({"2,false", "2,true", "5,false", "5,true", "12,false", "13,true"})
     void upgradeLeavesCompactionOff(final int older, final boolean isLeaderWiped) {
         cluster = ScriptedCluster.atLevel(3, older);
         final Member leader = restartAll(Compaction.AUTO);

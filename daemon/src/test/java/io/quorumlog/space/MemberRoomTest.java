@@ -136,21 +136,15 @@ final class MemberRoomTest {
         assertEquals(0, capacity.successorForCleaning());
     }
 
-    /** Without a table, a member that runs 0.10 reports no free space. */
-    @ParameterizedTest
-    @CsvSource({"false, true", "true, false"})
-    void leadershipMovesToAnOlderFollowerOnlyIfItIsNotNearlyFull(final boolean isNearlyFull, final boolean moves) {
+    @Test
+    void leadershipDoesNotMoveToFollowersWhoseDisksAreUnknown() {
         disk.free = 1;
         for (final int member : new int[] {first, second}) {
-            capacity.onReply(
-                    member,
-                    new AppendReply()
-                            .wrapAndEncode(new UnsafeBuffer(new byte[256]), 0, member, TERM)
-                            .diskNearlyFull(isNearlyFull));
+            capacity.onReply(member, new AppendReply().wrapAndEncode(new UnsafeBuffer(new byte[256]), 0, member, TERM));
         }
         update(0, 0);
 
-        assertEquals(moves, capacity.successorForAppends() != 0);
+        assertEquals(0, capacity.successorForAppends());
     }
 
     /** A disk is low below a quarter, and optional copies stop 4 GiB earlier. */

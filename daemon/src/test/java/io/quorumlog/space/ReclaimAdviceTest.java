@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each command that is advised on a full disk releases the space, and deletes no more than the advice says. */
 @Tag("slow")
@@ -28,8 +29,8 @@ final class ReclaimAdviceTest {
     private ScriptedCluster cluster;
     private Member leader;
 
-    private void start(final int level, final String mode, final Retained retention) {
-        cluster = ScriptedCluster.atLevel(3, level);
+    private void start(final String mode, final Retained retention) {
+        cluster = ScriptedCluster.atLevel(3, Level.NEWEST);
         for (final Member each : cluster.members) {
             cluster.cutOff(each);
             each.disk.size = 512 << 10;
@@ -41,7 +42,6 @@ final class ReclaimAdviceTest {
         }
         cluster.connect(cluster.members);
         leader = cluster.awaitAllFollow();
-        assertEquals(level, leader.log.level());
         assertEquals("+OK", leader.ask("COMPACTION " + mode));
     }
 
@@ -83,17 +83,10 @@ final class ReclaimAdviceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "12, off, false, COMPACTION auto",
-        "12, off, true, TRIM \\d+",
-        "12, auto, true, TRIM \\d+",
-        "12, on, true, TRIM \\d+",
-        "13, off, false, COMPACTION auto",
-        "13, off, true, COMPACTION auto"
-    })
-    void warningAndErrorNameACommandThatReleasesTheGarbage(
-            final int level, final String mode, final boolean hasPlainEntry, final String command) {
-        start(level, mode, Retained.ALL);
+    @ValueSource(booleans = {false, true})
+    void warningAndErrorNameACommandThatReleasesTheGarbage(final boolean hasPlainEntry) {
+        final String command = "COMPACTION auto";
+        start("off", Retained.ALL);
         write(hasPlainEntry ? 1 : 0, "APPEND plain");
         while (leader.disk.freeBytes() > leader.disk.size / 4) {
             write(1, CAPPED);
@@ -102,28 +95,25 @@ final class ReclaimAdviceTest {
 
         final String error = untilRefused(i -> CAPPED);
 
-        final boolean deletesPlain = hasPlainEntry && level < Level.PLAIN_RUNS;
-        assertEquals(deletesPlain, error.contains("To keep those entries, raise the cluster to feature level 13"));
-        follow(error, command, deletesPlain);
+        follow(error, command, false);
         write(100, CAPPED);
     }
 
     @ParameterizedTest
-    @CsvSource({"12, false, TRIM \\d+, false", "12, true, TRIM \\d+, true", "13, true, TRIM \\d+ KEEP, false"})
-    void cleaningOfAMostlyLiveLogIsForced(
-            final int level, final boolean hasPlainEntry, final String command, final boolean deletesPlain) {
-        start(level, "auto", Retained.ALL);
+    @ValueSource(booleans = {false, true})
+    void cleaningOfAMostlyLiveLogIsForced(final boolean hasPlainEntry) {
+        start("auto", Retained.ALL);
         write(hasPlainEntry ? 1 : 0, "APPEND plain");
 
         final String error = untilRefused(i -> i % 7 == 6 ? "XADD capped MAXLEN 1" + MESSAGE : BACKLOG);
 
         find("(XTRIM and DEL delete messages, including unfinished jobs)", error);
-        follow(error, command, deletesPlain);
+        follow(error, "TRIM \\d+ KEEP", false);
     }
 
     @Test
     void trimIsAdvisedWithItsLossIfRetentionForbidsCarryingMore() {
-        start(Level.NEWEST, "auto", new Retained(4 << 20, 0, 0));
+        start("auto", new Retained(4 << 20, 0, 0));
         write(30, "APPEND " + "p".repeat(2000));
 
         follow(untilRefused(i -> CAPPED), "TRIM \\d+", true);
@@ -133,7 +123,7 @@ final class ReclaimAdviceTest {
     @ParameterizedTest
     @CsvSource({"MAXLEN 0, 0", "MINID 99999999999999, 0", "MAXLEN 3, 3"})
     void findingTheAdviceLeavesTheCommandItsStream(final String limit, final int left) {
-        start(Level.NEWEST, "auto", new Retained(4 << 20, 0, 0));
+        start("auto", new Retained(4 << 20, 0, 0));
         write(3, "APPEND carried");
         final long carried = leader.log.lastClientIndex();
         while (leader.log.baseIndex() < carried) {
@@ -156,7 +146,7 @@ final class ReclaimAdviceTest {
 
     @Test
     void logOfMostlyPlainEntriesGetsTheAdviceForThose() {
-        start(Level.NEWEST, "auto", Retained.ALL);
+        start("auto", Retained.ALL);
         write(1, BACKLOG);
 
         final String error = untilRefused(i -> "APPEND " + "p".repeat(2000));
@@ -168,7 +158,7 @@ final class ReclaimAdviceTest {
 
     @Test
     void noIndexIsNamedThatDeletesFarMoreCarriedEntriesThanNeeded() {
-        start(Level.NEWEST, "auto", Retained.ALL);
+        start("auto", Retained.ALL);
         write(50, "APPEND " + "p".repeat(2000));
         leader.ask("TRIM " + (leader.log.lastIndex() + 1) + " KEEP");
         cluster.run(10_000);
@@ -181,7 +171,7 @@ final class ReclaimAdviceTest {
 
     @Test
     void carriedEntriesDoNotKeepRetainBytesFromTrimmingAPlainLog() {
-        start(Level.NEWEST, "auto", new Retained(4 << 20, 0, 0));
+        start("auto", new Retained(4 << 20, 0, 0));
         write(6, "APPEND " + "p".repeat(2000));
         write(200, CAPPED);
         write(1, "DEL capped");
@@ -194,7 +184,7 @@ final class ReclaimAdviceTest {
 
     @Test
     void uncommittedEntriesCauseNoAdviceToDeletePlainEntries() {
-        start(Level.NEWEST, "auto", Retained.ALL);
+        start("auto", Retained.ALL);
         write(1, "APPEND plain");
         cluster.delayFrames(30);
 
@@ -213,7 +203,7 @@ final class ReclaimAdviceTest {
 
     @Test
     void garbageOfDeletedStreamsNeedsNoDeletionOfPlainEntriesAfterARestart() {
-        start(Level.NEWEST, "off", Retained.ALL);
+        start("off", Retained.ALL);
         write(1, "APPEND plain");
         write(120, BACKLOG);
         write(1, "DEL backlog");

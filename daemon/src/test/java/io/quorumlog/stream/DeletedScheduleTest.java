@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.ReplicatedTable;
@@ -30,8 +29,12 @@ class DeletedScheduleTest {
 
     private SingleMember member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT);
 
-    private void startAt(final int level) {
-        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT, level);
+    /** Level 12 has saved no schedule, and a request can come before the leader has made up for that. */
+    private void leaveUnsavedIf(final boolean isUnsaved) {
+        if (isUnsaved) {
+            member.clearRows(RowKind.SAVED_SCHEDULE);
+            assertEquals(0, savedRows());
+        }
     }
 
     /** Each text may hold several requests, with semicolons between them. */
@@ -89,29 +92,36 @@ class DeletedScheduleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"12, DEL later", "12, EXPIRE later 0", "13, DEL later", "13, EXPIRE later 0", "13, FLUSHALL"})
-    void newMessageMovesInTheTransactionOfTheDeletion(final int level, final String deletion) {
-        startAt(level);
+    @CsvSource({
+        "true, DEL later",
+        "true, EXPIRE later 0",
+        "false, DEL later",
+        "false, EXPIRE later 0",
+        "false, FLUSHALL"
+    })
+    void newMessageMovesInTheTransactionOfTheDeletion(final boolean isUnsaved, final String deletion) {
         accept(SCHEDULE, OLD);
+        leaveUnsavedIf(isUnsaved);
         exec(member.client, deletion, NEW);
         assertNewMovesAtItsTime();
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Level.OLDEST, Level.NEWEST})
-    void newMessageMovesIfItIsTheFirstToNoticeTheExpiry(final int level) {
-        startAt(level);
+    @ValueSource(booleans = {true, false})
+    void newMessageMovesIfItIsTheFirstToNoticeTheExpiry(final boolean isUnsaved) {
         accept(SCHEDULE, OLD, "PEXPIRE later 100");
+        leaveUnsavedIf(isUnsaved);
         member.stall(101);
         accept(NEW);
         assertNewMovesAtItsTime();
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Level.OLDEST, Level.NEWEST})
-    void keysStillReplaceForAJobLibrary(final int level) {
-        startAt(level);
-        accept("XGROUP CREATE jobs g 0 MKSTREAM", SCHEDULE + " REPLACEBY k", "DEL later");
+    @ValueSource(booleans = {true, false})
+    void keysStillReplaceForAJobLibrary(final boolean isUnsaved) {
+        accept("XGROUP CREATE jobs g 0 MKSTREAM", SCHEDULE + " REPLACEBY k");
+        leaveUnsavedIf(isUnsaved);
+        accept("DEL later");
         accept("XADD later NOMKSTREAM IDMP p 1 * k a at +2s n #old", "XADD later NOMKSTREAM * k a at +2s n #new");
         assertNewMovesAtItsTime();
     }
@@ -241,35 +251,25 @@ class DeletedScheduleTest {
     }
 
     @Test
-    void oldestLevelKeepsAnEmptyStreamUntilTheRaise() {
-        startAt(Level.OLDEST);
-        accept(SCHEDULE, OLD, "DEL later");
-        member.idle(1);
+    void unsavedScheduleStaysAsAnEmptyStreamAndIsThenSaved() {
+        accept(SCHEDULE, OLD);
+        leaveUnsavedIf(true);
+        accept("DEL later");
         assertEquals(":1 :0", member.ask("EXISTS later", "XLEN later"));
-        assertEquals(0, savedRows());
 
-        member.maxLevel = Level.NEWEST;
+        leaveUnsavedIf(true);
         member.restart();
-        accept("LEVEL " + Level.NEWEST);
         member.idle(1);
         accept("FLUSHALL", NEW);
         assertNewMovesAtItsTime();
     }
 
     @Test
-    void oldestLevelDeletesManySchedulesAtOnce() {
-        startAt(Level.OLDEST);
+    void manyUnsavedSchedulesAreDeletedAtOnce() {
         final List<String> names =
                 IntStream.range(100, 300).mapToObj(i -> "s".repeat(250) + i).toList();
         names.forEach(name -> accept("XCFGSET " + name + " SCHEDULE at jobs"));
+        leaveUnsavedIf(true);
         assertEquals(200, member.number("DEL " + String.join(" ", names)));
-    }
-
-    @Test
-    void oldestLevelLogsWhatFlushAllEnds() {
-        startAt(Level.OLDEST);
-        accept(SCHEDULE, "FLUSHALL");
-        member.idle(1);
-        assertTrue(member.notices.toString().contains("'later' has lost its SCHEDULE"), member.notices::toString);
     }
 }

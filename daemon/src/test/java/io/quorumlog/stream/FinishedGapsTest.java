@@ -3,7 +3,6 @@ package io.quorumlog.stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.FakeDisk;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.table.TableLimits;
@@ -12,8 +11,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** TRIMACKED removes the finished messages after an unfinished one. */
 @NullMarked
@@ -54,10 +51,9 @@ class FinishedGapsTest extends QueueFixture {
         return read("XRANGE s - +");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Level.OLDEST, Level.NEWEST})
-    void postponedAndRunningJobsKeepOnlyThemselves(final int level) {
-        member = new SingleMember(8 << 20, TableLimits.DEFAULT, level);
+    @Test
+    void postponedAndRunningJobsKeepOnlyThemselves() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT);
         finishAllBut(1000, 3, 600);
         member.ask("XNACK s g FAIL IDS 1 3 DELAY 86400000");
         add("ab");

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.DiskUse;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.replica.SingleMember;
@@ -274,15 +273,5 @@ final class ProtectionTest {
             assertHas(IS_PROTECTED, each.ask("FLUSHALL"));
             assertHas("*2 +OK $", each.ask("MULTI", "XOWN p", "XADD p * f v", "EXEC"));
         }
-    }
-
-    @Test
-    void bothCommandsNeedTheirFeatureLevel() {
-        final SingleMember old = new SingleMember(1 << 20, TableLimits.DEFAULT, Level.OLDEST);
-
-        assertHas("ERR XOWN needs feature level 13", old.ask("MULTI", "XOWN p", "XADD p 1 f v", "EXEC"));
-        assertHas("ERR XPROTECT needs feature level 13", old.ask("XADD p 1 f v", "XPROTECT p ON"));
-        assertHas("ERR XPROTECT needs feature level 13", old.ask("MULTI", "XPROTECT p ON", "EXEC"));
-        assertEquals(1, old.number("DEL p"));
     }
 }

@@ -49,8 +49,6 @@ public enum CommandFlag {
     ALLOWED_WHEN_READ_ONLY,
     /** A user with the role {@code streams} may run it, although it names no stream. */
     ALLOWED_FOR_STREAM_USERS,
-    /** It needs the newest feature level, which the client's own node checks, so that no older leader gets it. */
-    NEEDS_NEWEST_LEVEL,
     /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. */
     AS_IN_REDIS
 }

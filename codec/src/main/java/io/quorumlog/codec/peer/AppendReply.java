@@ -30,7 +30,7 @@ public final class AppendReply extends PeerMessage {
     public static final int FLAGS_OFFSET = CONFLICT_TERM_OFFSET + SIZE_OF_LONG;
     public static final int LENGTH = FLAGS_OFFSET + SIZE_OF_SHORT;
 
-    // A follower with streams adds its capacity.
+    // A follower that knows the size of its disk adds its capacity.
     private static final int FREE_BYTES_OFFSET = LENGTH;
     private static final int DISK_BYTES_OFFSET = FREE_BYTES_OFFSET + SIZE_OF_LONG;
     private static final int FILE_BYTES_OFFSET = DISK_BYTES_OFFSET + SIZE_OF_LONG;

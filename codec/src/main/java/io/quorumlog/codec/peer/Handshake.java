@@ -87,7 +87,6 @@ public final class Handshake extends PeerMessage {
     private static final int BLANK = 1;
     private static final int REFUSES_DOUBLE = 2;
     private static final int PAGE_CACHE = 4;
-    // Release 0.10 still sets the flag 8.
     private static final int JOINING = 16;
     private static final int RECEIVER_REMOVED = 32;
 

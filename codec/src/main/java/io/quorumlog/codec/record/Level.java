@@ -5,7 +5,7 @@ package io.quorumlog.codec.record;
  * by an entry, and it never falls. A member says up to which level it speaks, and one that speaks less than the
  * cluster's level can't take part. So a format can change while the members are replaced one after the other.
  *
- * <p>The levels below {@link #OLDEST} are named only for the readers of stored records.
+ * <p>The levels up to {@link #OLDEST} are named only for the readers of stored records.
  */
 public final class Level {
     /** The first level, which no record and no file of it names. */
@@ -27,10 +27,17 @@ public final class Level {
     /** Plain entries outlive their files, in {@link PlainRun}s. */
     public static final int PLAIN_RUNS = 13;
 
+    /** What version 0.12 stores or sends differently from 0.11. */
+    public static final int VERSION_0_12 = 14;
+
     /** The lowest level at which a node serves: the highest one of the previous release. A leader raises an older log to it. */
-    public static final int OLDEST = 12;
-    /** The highest level that this version supports. An existing cluster reaches it only by the command LEVEL. */
-    public static final int NEWEST = 13;
+    public static final int OLDEST = 13;
+
+    /**
+     * The highest level that this version supports. An existing cluster reaches it only by the command LEVEL. A gate compares with a
+     * named level, and never with this one, because the next level would then turn its feature off.
+     */
+    public static final int NEWEST = VERSION_0_12;
 
     private Level() {}
 }

@@ -1,6 +1,5 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.CommittedLog;
@@ -41,7 +40,7 @@ final class CarryingLiveness {
         // A finite disk may lack the room for the copies, and the settings that trim by size allow few.
         final FaultPlan plan = simulation.plan();
         final boolean mayCarryAll = !plan.disks.isFinite() && plan.retainBytes == 0 && plan.retainFreeBytes == 0;
-        if (mayCarryAll && simulation.leader().log().level() >= Level.PLAIN_RUNS) {
+        if (mayCarryAll) {
             erase();
         }
         if (members.size() > 2 && !plan.disks.isFinite() && random.percent(70)) {

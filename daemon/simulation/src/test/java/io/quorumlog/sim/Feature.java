@@ -24,7 +24,7 @@ enum Feature {
     /** See {@link SimReads}. */
     DEFERRED_READS(100),
     MEMBERSHIP_CHANGES(100),
-    /** Members allow level 12 or 13, and are upgraded and downgraded. Some runs start from logs below level 12. */
+    /** Members allow the oldest or the newest level, and are upgraded and downgraded. Some runs start from logs below both. */
     UPGRADES(70),
     BACKUPS(100),
     /** Disks hang and partitions last for longer than any request may wait, and clients do not give up. */

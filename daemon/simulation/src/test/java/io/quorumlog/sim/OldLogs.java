@@ -67,7 +67,7 @@ final class OldLogs {
         }
     }
 
-    /** The cluster has its level from the start, or rises to it. Some logs end in a raise to level 12 by command. */
+    /** The cluster has its level from the start, or rises to it. Some logs end in a raise to the oldest level by command. */
     private List<Entry> firstTerm() {
         final int level = simulation.plan().oldLevel;
         final int initialLevel = random.percent(50) ? Level.FIRST : level;

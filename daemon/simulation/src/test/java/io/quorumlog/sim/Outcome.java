@@ -35,7 +35,7 @@ enum Outcome {
     DAMAGE_CUT_OFF,
     /** A member that had cut off what was damaged counts again. */
     DAMAGE_MADE_GOOD,
-    /** A leader's first entry raised a log from below level 12. */
+    /** A leader's first entry raised a log from below the oldest level. */
     OLD_LOG_RAISED,
     /** Such an entry was replaced by that of a later leader. */
     RAISE_SUPERSEDED,

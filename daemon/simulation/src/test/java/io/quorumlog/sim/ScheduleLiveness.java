@@ -5,7 +5,6 @@ import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.SOURCES;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.STEADY;
 import static io.quorumlog.sim.invariant.SchedulesKeepTheirTimes.TARGET;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.SchedulesKeepTheirTimes;
 import java.util.List;
 
@@ -40,18 +39,8 @@ final class ScheduleLiveness {
         simulation.comeToRest();
     }
 
-    /** Removes streams for good. Below the newest level, DEL alone leaves a schedule as an empty stream with its setting. */
     static void remove(final List<String> streams, final SimStreamClient client, final Simulation simulation) {
         call("DEL " + String.join(" ", streams), client, simulation);
-        if (simulation.leader().log().level() >= Level.NEWEST) {
-            return;
-        }
-        for (final String stream : streams) {
-            if (simulation.invariants().streams().names().contains(stream)) {
-                call("XCFGSET " + stream + " SCHEDULE OFF", client, simulation);
-                call("DEL " + stream, client, simulation);
-            }
-        }
     }
 
     static void call(final String request, final SimStreamClient client, final Simulation simulation) {

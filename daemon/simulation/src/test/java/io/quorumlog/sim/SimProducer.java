@@ -1,6 +1,5 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
@@ -148,8 +147,7 @@ final class SimProducer {
     /** STATUS names no command that deletes plain entries. Where they can't all be carried, the leader's warning advises a TRIM. */
     private String reclaimCommand(final SimNode leader) {
         final String command = leader.reclaimCommand();
-        final boolean mayBlock = leader.log().level() < Level.PLAIN_RUNS
-                || simulation.plan().disks.hasRetention();
+        final boolean mayBlock = simulation.plan().disks.hasRetention();
         return command.isEmpty() && mayBlock && plainBytesFrom(firstIndex()) > 0
                 ? "TRIM " + (leader.log().commitWatermark() + 1)
                 : command;

@@ -68,7 +68,7 @@ final class SimProtectionClient {
     }
 
     private static boolean isExpected(final Reply.Failure failure) {
-        return failure.text().matches("ERR (no such key|.* because it expires; .*|\\w+ needs feature level .*)");
+        return failure.text().matches("ERR (no such key|.* because it expires; .*)");
     }
 
     /** The checks after this delete all streams. */

@@ -153,9 +153,6 @@ final class SimTrackedClient {
         if (failure.text().contains("is a running tracked job")) {
             return request.text().startsWith("XACK") || request.text().equals("EXEC");
         }
-        if (failure.text().contains("AFTER needs feature level")) {
-            return true;
-        }
         if (failure.text().contains("holds the outcomes")) {
             return request.text().startsWith("XADD") && !request.text().contains("IFLAST");
         }

@@ -176,7 +176,7 @@ enum SourceDefect implements KnownMistake {
             "if (true) {"),
     LEVEL_THAT_RISES_WITHOUT_ITS_COMMAND(
             "39",
-            "a new leader raises the cluster from level 12 to 13, which rules out a downgrade",
+            "a new leader raises the cluster from the oldest level to the newest, which rules out a downgrade",
             Mix.of(PLAIN_ENTRIES, UPGRADES),
             Set.of("OnlyCommandsRaiseFurther"),
             "raft/Leader.java",
@@ -184,7 +184,7 @@ enum SourceDefect implements KnownMistake {
             "append(RecordKind.LEVEL, new UnsafeBuffer(new byte[] {Level.NEWEST, 0}), 0, 2);"),
     OLD_LOG_THAT_IS_NOT_RAISED(
             "73",
-            "a leader continues a log below level 12 with a no-op",
+            "a leader continues a log below the oldest level with a no-op",
             Mix.of(PLAIN_ENTRIES, UPGRADES),
             Set.of("FirstEntryRaisesOldLog"),
             "raft/Leader.java",
@@ -192,7 +192,7 @@ enum SourceDefect implements KnownMistake {
             "false"),
     RAISE_TO_THE_NEWEST_LEVEL(
             "73",
-            "a leader raises an old log to level 13, which rules out a downgrade",
+            "a leader raises an old log to the newest level, which rules out a downgrade",
             Mix.of(PLAIN_ENTRIES, UPGRADES),
             Set.of("FirstEntryRaisesOldLog"),
             "raft/Leader.java",
@@ -926,14 +926,6 @@ enum SourceDefect implements KnownMistake {
             "space/CarryPolicy.java",
             "return !retention.limitsCarrying()",
             "return true"),
-    CARRYING_AT_THE_OLDEST_LEVEL(
-            "75",
-            "entries are carried although a member may not be able to read runs",
-            Mix.of(CARRYING, UPGRADES),
-            Set.of("RunsHoldTheirEntries"),
-            "space/CarryPolicy.java",
-            "first > raft.commitIndex() || log.level() < Level.PLAIN_RUNS",
-            "first > raft.commitIndex()"),
     READER_THAT_DOES_NOT_AWAIT_THE_RUNS(
             "76",
             "a member that started from a snapshot takes runs that have not arrived for deleted",

@@ -140,7 +140,6 @@ final class StatusReport {
         key("cluster_id").append(status.clusterId());
         key("level").append(status.level().now());
         key("speaks").append(status.level().speaks());
-        key("level_rises_in_ms"); // Always empty. Scripts may read every documented key.
         key("membership_index").append(status.membershipIndex());
         key("voters").append(status.voters());
         key("election_timeout_ms").append(status.electionTimeoutMs());

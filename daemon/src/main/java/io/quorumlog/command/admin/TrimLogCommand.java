@@ -1,6 +1,5 @@
 package io.quorumlog.command.admin;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.connection.CommandContext;
 import io.quorumlog.connection.ConnectionHandler;
@@ -11,7 +10,6 @@ import io.quorumlog.request.Keyword;
 import io.quorumlog.request.Outcome;
 import io.quorumlog.request.Result;
 import io.quorumlog.request.Route;
-import io.quorumlog.status.LevelMessages;
 import org.jspecify.annotations.Nullable;
 
 /** TRIM deletes the plain entries below an index. With KEEP, it only has the files there cleaned. Both are safe to repeat. */
@@ -57,11 +55,6 @@ public final class TrimLogCommand implements ConnectionHandler {
 
     private Result clean(final CommandContext context, final Result result) {
         final LogView log = context.log();
-        final int level = context.consensus().level();
-        if (level < Level.PLAIN_RUNS) {
-            return result.error(LevelMessages.needs("TRIM with KEEP", Level.PLAIN_RUNS, level))
-                    .atOnce();
-        }
         if (obstacle != null) {
             return result.error("ERR " + obstacle).atOnce();
         }

@@ -88,7 +88,7 @@ public enum Setting {
     MAX_LEVEL(
             "LEVEL",
             Integer.toString(Level.NEWEST),
-            "the highest feature level that this member agrees to; 12 keeps a return to version 0.10 possible"),
+            "the highest feature level that this member agrees to; 13 keeps a return to version 0.11 possible"),
     HTTP(
             "[HOST:]PORT",
             null,

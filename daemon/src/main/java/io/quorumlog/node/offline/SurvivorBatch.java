@@ -67,14 +67,15 @@ public final class SurvivorBatch {
      * @param mayHaveRuns false if no plain entry from before the first file can have survived
      */
     static void appendLevelAndTrim(final ReplicaLog log, final boolean mayHaveRuns, final long nowMs) {
+        // Only a log that had the level before this raise can have carried plain entries.
+        final boolean mayHaveCarried = mayHaveRuns && log.nextLevel() >= Level.PLAIN_RUNS;
         if (log.needsRaise()) {
             appendNumber(log, RecordKind.LEVEL, Level.OLDEST, Short.BYTES, nowMs);
         }
         if (log.nextFirstIndex() <= log.baseIndex()) {
             // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.
             final long firstIndex = log.baseIndex() + 1;
-            final boolean keepsPlain =
-                    mayHaveRuns && log.nextLevel() >= Level.PLAIN_RUNS && log.keepsPlainBelow(firstIndex);
+            final boolean keepsPlain = mayHaveCarried && log.keepsPlainBelow(firstIndex);
             final UnsafeBuffer payload = new UnsafeBuffer(new byte[TrimEntry.MAX_LENGTH]);
             final int length = TrimEntry.encode(payload, firstIndex, keepsPlain);
             log.appendEntry(RecordKind.TRIM, true, log.term(), nowMs, payload, 0, length);

@@ -62,7 +62,7 @@ public final class Gatherer implements BackgroundTask {
     private long clientsActiveUntilNs = Long.MIN_VALUE;
     private long writtenBytes;
 
-    /** @param isAllowed whether the feature level and the disks allow it now */
+    /** @param isAllowed whether the disks allow it now */
     public Gatherer(
             final Raft raft,
             final ReplicaLog log,

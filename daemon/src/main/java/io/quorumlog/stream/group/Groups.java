@@ -70,7 +70,7 @@ public final class Groups {
         probe = new GroupKey(rows);
         rate = new RateLimit(this, rows, proposer);
         skipped = new SkippedRange(rows, proposer, group);
-        superseded = new SupersededJobs(log, rows, proposer, group);
+        superseded = new SupersededJobs(rows, proposer, group);
     }
 
     /** That of the selected group, valid until the next call. */

@@ -3,9 +3,7 @@ package io.quorumlog.stream.group;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.TableEntry;
-import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowKind;
@@ -21,7 +19,6 @@ public final class SupersededJobs {
     public static final byte TYPE = RowKind.SUPERSEDED_JOB.type;
     public static final int EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_GROUP + 2 * Long.BYTES;
 
-    private final ReplicaLog log;
     private final RowMap rows;
     private final Proposer proposer;
     private final GroupRow group;
@@ -30,17 +27,11 @@ public final class SupersededJobs {
     /** Whether a marked job may have stopped running since the leader last started to look for those. */
     public boolean isSweepWanted;
 
-    SupersededJobs(final ReplicaLog log, final RowMap rows, final Proposer proposer, final GroupRow group) {
-        this.log = log;
+    SupersededJobs(final RowMap rows, final Proposer proposer, final GroupRow group) {
         this.rows = rows;
         this.proposer = proposer;
         this.group = group;
         key = new GroupKey(rows);
-    }
-
-    /** Whether the feature level allows marks. Release 0.10 would ignore them. */
-    public boolean isAllowed() {
-        return log.level() >= Level.NEWEST;
     }
 
     public boolean contains(final StreamId id) {

@@ -1,6 +1,5 @@
 package io.quorumlog.stream.plain;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.log.ReplicaLog;
@@ -230,7 +229,7 @@ public final class CarriedEntries {
 
     /** Whether the log's files may hold a run with a deleted record. See {@link PlainCarrier#dropDeleted}. */
     public boolean mayKeepDeletedRecords() {
-        if (log.plainTrimPoint() == 1 || log.level() < Level.PLAIN_RUNS) {
+        if (log.plainTrimPoint() == 1) {
             return false;
         }
         return !isReady() || hasDeletedRecord() || stream.maxDeletedId.sequence() > log.baseIndex();

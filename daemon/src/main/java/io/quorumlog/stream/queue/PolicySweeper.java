@@ -76,9 +76,6 @@ public final class PolicySweeper implements BackgroundTask {
     /** The group at which the stream that the scan has passed last continues. */
     private @Nullable UnsafeBuffer group;
 
-    /** It rises with the feature level. */
-    private int maxCopyBytes;
-
     private long term;
     private long previousNs;
     private long passNs;
@@ -117,10 +114,6 @@ public final class PolicySweeper implements BackgroundTask {
     public void onIteration(final long nowNs) {
         if (deadlineNs(nowNs) > nowNs) {
             return;
-        }
-        if (maxCopyBytes != streams.writer().maxCopyBytes()) {
-            maxCopyBytes = streams.writer().maxCopyBytes();
-            tooBig.clear();
         }
         if (term != raft.term()) {
             term = raft.term();

@@ -1,6 +1,5 @@
 package io.quorumlog.stream.queue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.stream.JobId;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
@@ -17,7 +16,7 @@ final class RecentDeaths {
 
     /** Returns how many of these oldest messages of the selected stream may be trimmed now. */
     static long countTrimmable(final long oldest, final Streams streams) {
-        if (oldest == 0 || streams.jobs().count() == 0 || streams.level() < Level.NEWEST) {
+        if (oldest == 0 || streams.jobs().count() == 0) {
             return oldest;
         }
         // After a clock was set back, IDs no longer tell any age.

@@ -1,6 +1,5 @@
 package io.quorumlog.stream.queue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.text.RuleText;
 import io.quorumlog.codec.text.TimeText;
 import io.quorumlog.stream.PolicyRows;
@@ -60,8 +59,6 @@ public record ScheduledTime(
 
     /** Seconds, microseconds or nanoseconds. */
     private static final Pattern OTHER_UNIT = Pattern.compile("([1-9](?:[0-9]{9}|[0-9]{15}|[0-9]{18}))(?:\\.[0-9]*)?");
-
-    private static final Pattern PERIOD_OF_LEVEL_12 = Pattern.compile("([0-9]{1,9}(ms|s|m|h|d)){1,5}");
 
     private static final int DIGITS_OF_MS = 13;
 
@@ -124,22 +121,6 @@ public record ScheduledTime(
             return this;
         }
         return faultyRule(rule.text().quoted() + ", which needs REPLACEBY on the stream, and a key of its own");
-    }
-
-    /** A leader of release 0.10 can't read a rule with a year or a period such as 1w, and would stop its runs. */
-    public ScheduledTime readableAt(final int level) {
-        if (level >= Level.NEWEST || rule == null) {
-            return this;
-        }
-        if (rule.times() instanceof CronRule cron && cron.hasYear) {
-            return faultyRule(rule.text().quoted() + ", whose year needs feature level 13; leave that field out");
-        }
-        if (rule.times() instanceof Recurrence.Every
-                && !PERIOD_OF_LEVEL_12.matcher(rule.text().words().getLast()).matches()) {
-            return faultyRule(
-                    rule.text().quoted() + ", whose period needs feature level 13; use whole ms, s, m, h or d");
-        }
-        return this;
     }
 
     RuleText.Mode mode() {

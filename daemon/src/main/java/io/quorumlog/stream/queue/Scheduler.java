@@ -113,10 +113,6 @@ public final class Scheduler implements BackgroundTask {
             current = figures;
         } else if (streams.savedSchedules().onDeleted() && proposer.reserveDeletion(ScheduleRows.CHANGE_BYTES)) {
             schedule.clear(position.getLong(1, LITTLE_ENDIAN));
-            // The stream may have been created again with the setting.
-            if (!schedule.isOn() && !streams.savedSchedules().isEnabled()) {
-                warnings.onEnded();
-            }
         }
         scan.pass(position, 0, position.capacity());
         return true;

@@ -3,7 +3,6 @@ package io.quorumlog.command.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.queue.QueueClient.Answer;
 import io.quorumlog.replica.ScriptedCluster;
 import io.quorumlog.replica.ScriptedCluster.Member;
@@ -13,14 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** XQUEUE works through any node, in a failover and on a full disk, and only at its feature level. */
+/** XQUEUE works through any node, in a failover and on a full disk. */
 @NullMarked
 final class QueueClusterTest {
     private static final String WHOLE = "DECLARE q ORDERBY k RATE 2 RATE-MS 1000 TRACKED 1 KEEPLAST 9 ONDEAD $";
     private static final String[] TRANSACTION = {"MULTI", "XQUEUE " + WHOLE, "EXEC"};
     private static final Answer UNCHANGED = new Answer("", "", "workers", "");
-    private static final String TOO_LOW =
-            "ERR XQUEUE needs feature level 13, but the cluster has level 12; upgrade all members, and run: level 13";
 
     private static ScriptedCluster newCluster() {
         return new ScriptedCluster(3, 1 << 20, id -> TableLimits.DEFAULT).forwarding();
@@ -105,34 +102,5 @@ final class QueueClusterTest {
         cluster.members.forEach(each -> each.clockOffsetMs = 100);
 
         assertEquals(created, client.exec("DECLARE q"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void itNeedsLevel13(final boolean isAtLeader) {
-        final ScriptedCluster cluster = ScriptedCluster.atLevel(3, Level.OLDEST).forwarding();
-        final Member member = choose(cluster, isAtLeader);
-
-        assertEquals("+OK +QUEUED -" + TOO_LOW + " :0", member.ask("MULTI", "XQUEUE DECLARE q", "EXEC", "DBSIZE"));
-        assertEquals("-" + TOO_LOW, member.ask("XQUEUE OPEN q"));
-        assertEquals("+OK +QUEUED *1 :0", member.ask("MULTI", "DEL q", "EXEC"));
-    }
-
-    @Test
-    void followerThatHasMissedTheRaiseCatchesUpInsteadOfRefusing() {
-        final ScriptedCluster cluster = ScriptedCluster.atLevel(3, Level.OLDEST).forwarding();
-        cluster.connect(cluster.members);
-        final Member leader = cluster.awaitAllFollow();
-        final Member behind = cluster.except(leader).get(0);
-        behind.losesEntries = true;
-        assertTrue(leader.ask("LEVEL 13").startsWith(":"));
-
-        behind.client.send(TRANSACTION);
-        cluster.run(20);
-        assertEquals(Level.OLDEST, behind.log.level());
-        behind.losesEntries = false;
-        behind.client.await();
-
-        assertEquals(newCluster().awaitAllFollow().ask(TRANSACTION), behind.client.replies());
     }
 }

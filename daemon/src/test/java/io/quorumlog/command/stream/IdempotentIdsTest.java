@@ -5,15 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.SingleMember;
 import io.quorumlog.request.Errors;
 import io.quorumlog.stream.RowAudit;
 import io.quorumlog.stream.index.ImpliedRows;
 import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableLimits;
+import java.nio.ByteOrder;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,14 +57,15 @@ class IdempotentIdsTest {
         return pipeline("XADD a IDMP " + producer + " # * f v", first, last);
     }
 
-    private void startAtOldestLevel() {
-        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT, Level.OLDEST);
-    }
-
-    private void raiseLevel() {
-        member.maxLevel = Level.NEWEST;
-        member.restart();
-        member.number("LEVEL " + Level.NEWEST);
+    /** Overwrites the size in the only stream's settings, which are the first row of their kind. */
+    private void storeSize(final int size) {
+        final Row row = new Row();
+        assertTrue(table().findFirst((byte) 'd', first -> true, row));
+        final UnsafeBuffer settings = new UnsafeBuffer(new byte[row.keyLength() + row.valueLength()]);
+        settings.putBytes(0, row.buffer(), row.keyOffset(), row.keyLength());
+        settings.putBytes(row.keyLength(), row.buffer(), row.valueOffset(), row.valueLength());
+        settings.putInt(row.keyLength() + Integer.BYTES, size, ByteOrder.LITTLE_ENDIAN);
+        member.changeRows(proposer -> proposer.put(settings, row.keyLength(), row.valueLength()));
     }
 
     @AfterEach
@@ -111,25 +114,13 @@ class IdempotentIdsTest {
     }
 
     @Test
-    void extraIdsStartWithTheirLevel() {
-        startAtOldestLevel();
-        addAll("p", 1, 150);
-        assertEquals(2 * 100 + 1, table().count((byte) 'd'));
-        assertEquals(0, table().count((byte) 'e'));
-
-        raiseLevel();
-        assertEquals(0, addAll("p", 51, 150));
-        assertEquals(500, addAll("p", 151, 650));
-        assertEquals(0, addAll("p", 151, 650));
-    }
-
-    @Test
-    void durationFromTheOldestLevelLeavesTheSizeAtItsDefault() {
-        startAtOldestLevel();
-        member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 50");
+    void hundredThatLevel12HasStoredMeansTheDefaultSize() {
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 50 IDMP-MAXSIZE 100");
         addAll("p", 1, 150);
         assertEquals(0, table().count((byte) 'e'));
-        raiseLevel();
+        storeSize(100);
+        member.restart();
+
         assertEquals(0, addAll("p", 51, 150));
         assertEquals(101, addAll("q", 0, 100));
         assertEquals(0, addAll("q", 0, 100));
@@ -141,31 +132,24 @@ class IdempotentIdsTest {
     }
 
     @Test
-    void otherSizeFromTheOldestLevelHolds() {
-        startAtOldestLevel();
-        member.ask("XADD a 1 f v", "XCFGSET a IDMP-MAXSIZE 101");
-        raiseLevel();
-        addAll("p", 0, 101);
-        assertEquals(1, addAll("p", 0, 0));
+    void extraIdsTakeNoRoomFromGuaranteedOnes() {
+        final long withoutExtraIds = producersThatFitAfter(100);
+        assertTrue(withoutExtraIds > 0 && withoutExtraIds < 2000, withoutExtraIds + " producers fit");
+        assertEquals(withoutExtraIds, producersThatFitAfter(777), withoutExtraIds / 100.0);
     }
 
-    @Test
-    void extraIdsTakeNoRoomFromGuaranteedOnes() {
+    private long producersThatFitAfter(final int idsPerProducer) {
         final int tableBytes = 256 << 10;
-        final long[] accepted = new long[2];
-        for (final int level : new int[] {Level.OLDEST, Level.NEWEST}) {
-            member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(tableBytes), level);
-            for (int producer = 0; producer < 10; producer++) {
-                assertEquals(777, addAll("p" + producer, 1, 777));
-            }
-            assertTrue(table().bytes() - table().limitedBytes() <= tableBytes / 8);
-            accepted[level - Level.OLDEST] = pipeline("XADD a IDMP q# 1 * f v", 1, 2000);
-            for (int producer = 0; producer < 10; producer++) {
-                assertEquals(0, addAll("p" + producer, 678, 777));
-            }
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(tableBytes));
+        for (int producer = 0; producer < 10; producer++) {
+            assertEquals(idsPerProducer, addAll("p" + producer, 1, idsPerProducer));
         }
-        assertTrue(accepted[0] > 0 && accepted[0] < 2000, accepted[0] + " producers fit");
-        assertEquals(accepted[0], accepted[1], accepted[0] / 100.0);
+        assertTrue(table().bytes() - table().limitedBytes() <= tableBytes / 8);
+        final long accepted = pipeline("XADD a IDMP q# 1 * f v", 1, 2000);
+        for (int producer = 0; producer < 10; producer++) {
+            assertEquals(0, addAll("p" + producer, idsPerProducer - 99, idsPerProducer));
+        }
+        return accepted;
     }
 
     @Test

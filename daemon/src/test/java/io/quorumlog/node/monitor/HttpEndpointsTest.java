@@ -40,9 +40,9 @@ class HttpEndpointsTest {
     @Test
     void followerOfALeaderBelowTheOldestLevelIsNotReady() {
         assertEquals(
-                "503 the cluster is at feature level 11, but this node needs level 12: run the command 'level 12'",
-                ready(2, 0, false, true, 11));
-        assertEquals("503 catching up", ready(2, 0, false, false, 11), "the raise may be among the missing entries");
+                "503 the cluster is at feature level 12, but this node needs level 13: run the command 'level 13'",
+                ready(2, 0, false, true, 12));
+        assertEquals("503 catching up", ready(2, 0, false, false, 12), "the raise may be among the missing entries");
     }
 
     private static String ready(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.PlainRun;
 import io.quorumlog.codec.record.RecordKind;
@@ -82,8 +83,12 @@ final class CarriedOfflineTest {
             assertTrue(member.log.baseIndex() >= index(entries.get(ENTRIES - 1)), "the originals are still there");
         }
 
-        /** The position of each stored record of a kind. */
         List<Long> positions(final byte kind) {
+            return positions(member, kind);
+        }
+
+        /** The position of each stored record of a kind. */
+        static List<Long> positions(final SingleMember member, final byte kind) {
             final List<Long> positions = new ArrayList<>();
             final StoredFiles files = member.stream.storedFiles();
             for (final int file : files.numbers()) {
@@ -187,6 +192,26 @@ final class CarriedOfflineTest {
         assertTrue(report.toString().contains(ENTRIES + " plain entries from index "), report::toString);
         assertTrue(report.toString().contains("1, with 1 live messages, all found"), report::toString);
         assertNull(StreamSurvey.missing(log.survey()));
+    }
+
+    /** The raise reaches the level that carries entries, but the older release has deleted these. */
+    @Test
+    void survivorOfAnOlderLevelClaimsNoCarriedEntries() {
+        final SingleMember member = new SingleMember(FILE_BYTES, LIMITS, Level.PLAIN_RUNS - 1);
+        member.ask("XADD events * f v");
+        for (int i = 0; i < ENTRIES; i++) {
+            member.number("APPEND " + "x".repeat(RUN_BYTES));
+        }
+        member.ask("DEL events");
+        final long last = member.number("APPEND last");
+        member.number("TRIM " + last);
+        member.idle(90);
+        assertTrue(member.log.baseIndex() > 0, "no file is deleted");
+
+        member.restartCutOff(CarriedLog.positions(member, RecordKind.TRIM).getFirst());
+
+        assertEquals(member.log.firstIndex(), member.log.plainTrimPoint());
+        assertTrue(member.ask("READ 0").endsWith("last"));
     }
 
     @Test

@@ -100,7 +100,7 @@ final class SurvivorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 4, 11, 12})
+    @ValueSource(ints = {1, 2, 4, 12, 13})
     void recreatesAClusterOfEveryLevel(final int level) throws IOException {
         write(level).close();
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.Retained;
 import io.quorumlog.replica.ReadEntry;
@@ -255,19 +254,5 @@ class CarriedEntriesTest {
         member.idle(5);
         assertTrue(member.count(RecordKind.COPY) <= FILE_BYTES / 900);
         assertEquals(entries, ReadEntry.readAll(member.client));
-    }
-
-    @Test
-    void previousLevelCarriesNothing() {
-        member = new SingleMember(FILE_BYTES, LIMITS, Level.OLDEST);
-        final long plain = member.number("APPEND plain");
-        member.ask("COMPACTION on");
-        addGarbage(10);
-        member.idle(2 * CARRY_AFTER_SECONDS);
-
-        assertTrue(member.log.firstIndex() <= plain);
-        member.assertError("ERR TRIM with KEEP needs feature level 13", "TRIM " + (plain + 1) + " KEEP");
-        member.assertError(
-                "ERR the files hold plain entries that are not trimmed; run the command 'level 13'", "ERASE CHECK");
     }
 }

@@ -3,7 +3,6 @@ package io.quorumlog.stream.cleaner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.stream.StreamModel;
@@ -208,20 +207,6 @@ class GathererTest {
         member.ask("COMPACTION on");
         member.idle(UNTIL_GATHERED_SECONDS);
         assertEquals("idle", status("gathering"));
-    }
-
-    @Test
-    void plainEntryKeepsAutoFromRelyingOnCompactionAtThePreviousLevel() {
-        member =
-                new SingleMember(256 * 1024, TableLimits.DEFAULT.withGathering(1000 * AGE_SECONDS, true), Level.OLDEST);
-        member.ask("APPEND plain", "COMPACTION on");
-        interleave(1, 20);
-        member.disk.total = 9 * member.log.bytes();
-        assertComesToRestWith(0);
-
-        member.limits = TableLimits.DEFAULT;
-        member.restart();
-        assertComesToRestWith(STREAMS * 20);
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The syntax of rules, and their times. */
 class RecurrenceTest {
@@ -197,22 +198,10 @@ class RecurrenceTest {
         assertTrue(fault.startsWith("is the rule '" + rule + "', which ") && fault.contains(part), fault);
     }
 
-    @Test
-    void yearNeedsLevel13() {
-        final ScheduledTime withYear = sent("cron 0 0 4 ? * * * UTC");
-        final ScheduledTime withoutYear = sent("cron 0 0 4 ? * * UTC");
-        assertTrue(String.valueOf(withYear.readableAt(12).fault()).contains("level 13"));
-        assertEquals(withYear, withYear.readableAt(13));
-        assertEquals(withoutYear, withoutYear.readableAt(12));
-    }
-
     @ParameterizedTest
-    @CsvSource({"1w, false", "1.5h, false", "5min, false", "1H, false", "7d, true", "1h30m skip-if-waiting, true"})
-    void periodIsRefusedWhileALeaderMayNotReadIt(final String period, final boolean isReadAtLevel12) {
-        final ScheduledTime time = sent("every " + period);
-
-        assertEquals(null, time.readableAt(13).fault());
-        assertEquals(isReadAtLevel12, time.readableAt(12).fault() == null);
+    @ValueSource(strings = {"1w", "1.5h", "5min", "1H", "7d", "1h30m skip-if-waiting"})
+    void periodIsReadLikeOtherDurations(final String period) {
+        assertEquals(null, sent("every " + period).fault());
     }
 
     @Test

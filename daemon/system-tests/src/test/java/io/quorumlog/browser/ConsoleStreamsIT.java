@@ -128,17 +128,13 @@ final class ConsoleStreamsIT extends ConsoleFixture {
     }
 
     @Test
-    void streamsOfMachinesAndElectionsAreReadOnlyEvenWithoutProtection() {
+    void protectedStreamsAreReadOnly() {
         isFailureExpected = true;
-        run("XADD machine:store:log * quorumlog-machine 1 kind start");
         run("XADD machine:press:log * temperature 80");
         try (Election _ =
                 Election.join(client, "beat", "host", Duration.ofMinutes(5), _ -> Thread.sleep(Long.MAX_VALUE))) {
             ProcessCluster.untilTrue("a holder", () -> length("election:beat:lease") > 0);
             assertReadOnly("election:beat:lease");
-            run("XPROTECT election:beat:lease OFF");
-            assertReadOnly("election:beat:lease");
-            assertReadOnly("machine:store:log");
 
             link("Cluster").click();
             page.locator("#first-stream").fill("election:beat:lease");

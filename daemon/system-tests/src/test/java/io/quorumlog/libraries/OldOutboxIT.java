@@ -36,7 +36,7 @@ final class OldOutboxIT extends VersionScenarios {
     }
 
     @ParameterizedTest(name = "format {2} of {0}")
-    @CsvSource({"0.8, 63dd37b, 1", "0.9, 8ac66fa, 1", "0.10, 04cd5e0, 1", "0.10, 04cd5e0, 2"})
+    @CsvSource({"0.8, 63dd37b, 1", "0.9, 8ac66fa, 1", "0.10, 04cd5e0, 1", "0.10, 04cd5e0, 2", "0.11, eccebfe, 2"})
     void noRowIsLostOrSentTwice(final String release, final String commit, final int format) throws IOException {
         final Path dump = StoredData.file(commit, "outbox-" + format + ".sql");
         postgres.run("psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", "--file=" + dump);
@@ -49,7 +49,6 @@ final class OldOutboxIT extends VersionScenarios {
         // The release's tables must also accept today's upgrade, which changes nothing in format 2.
         postgres.sql(OutboxAdmin.submitUpgrade());
 
-        raiseLevel();
         try (Jobs jobs = Jobs.connect(cluster.servers())) {
             jobs.declare("missing");
         }

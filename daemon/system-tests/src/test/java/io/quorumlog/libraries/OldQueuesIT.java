@@ -32,11 +32,10 @@ final class OldQueuesIT extends VersionScenarios {
 
     /** The Celery worker of 0.7 had already fetched its retrying task again, which used up one more attempt. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"0.7, 6f96e1b, 1", "0.8, 63dd37b, 2", "0.9, 8ac66fa, 2", "0.10, 04cd5e0, 2"})
+    @CsvSource({"0.7, 6f96e1b, 1", "0.8, 63dd37b, 2", "0.9, 8ac66fa, 2", "0.10, 04cd5e0, 2", "0.11, eccebfe, 2"})
     void plainJobsAndCeleryTasksRunOnce(final String release, final String commit, final int attemptsLeft)
             throws IOException {
         startNode(commit, "job-queues.zip");
-        raiseLevel();
         Language.selected().forEach(this::finishPlainJobs);
         finishCeleryTasks(attemptsLeft);
     }
@@ -85,16 +84,21 @@ final class OldQueuesIT extends VersionScenarios {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"0.9, 8ac66fa", "0.10, 04cd5e0"})
+    @CsvSource({"0.11, eccebfe"})
+    void celeryTaskFollowsAStoredBinding(final String release, final String commit) throws IOException {
+        startNode(commit, "job-queues.zip");
+        final Driver app = celery(CURRENT);
+
+        app.call("late.apply_async(['routed'], exchange='events', routing_key='order.paid')");
+
+        assertEquals(1L, redis("XLEN bound"));
+        app.fails("no queue is bound", "late.apply_async(['lost'], exchange='events', routing_key='user.new')");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"0.9, 8ac66fa", "0.10, 04cd5e0", "0.11, eccebfe"})
     void trackedJobsKeepTheirOutcomesAndRunOnce(final String release, final String commit) throws IOException {
         startNode(commit, "tracked-jobs.zip");
-        for (final Language language : Language.selected()) {
-            final Driver early = connect(language, CURRENT);
-            early.fails("kind=OTHER.*run: level 13", "declare", language);
-            early.fails("kind=OTHER.*run: level 13", "start", language);
-            assertEquals(0, early.exit());
-        }
-        raiseLevel();
         Language.selected().forEach(this::finishTrackedJobs);
     }
 

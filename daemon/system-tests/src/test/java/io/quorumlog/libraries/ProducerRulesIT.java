@@ -121,8 +121,6 @@ final class ProducerRulesIT extends WiredScenarios {
 
     @Test
     void errorsNameTheRemedyAndCreateNothing() {
-        wire.once("XQUEUE", node -> "-ERR unknown command 'XQUEUE'\r\n");
-        app.fails("kind=OTHER.*run: level 13", "start", queue);
         app.fails("uncertain=0.*queue create", "send", queue, "n=a");
         app.fails("kind=MISSING.*queue create", "start", queue);
         assertEquals(0L, redis("EXISTS", queue));

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 @Tag("core")
 final class RollingUpgradeIT extends UpgradeScenarios {
     private static final String RAISE = "level " + Level.NEWEST;
-    private static final String CREATE = "queue create by-cli";
 
     private final List<UpgradeLoad> loads = new ArrayList<>();
 
@@ -37,7 +36,6 @@ final class RollingUpgradeIT extends UpgradeScenarios {
         Language.selected().forEach(language -> loads.add(new RunningJobs(this, language)));
         awaitProgress("the previous release");
         assertRaiseIsRefused();
-        assertQueueCreateAsksForTheRaise();
 
         replaceNodes(Version.TODAY);
         assertTodaysCliWorks();
@@ -46,7 +44,6 @@ final class RollingUpgradeIT extends UpgradeScenarios {
 
         cli(Version.TODAY, RAISE);
         cluster.awaitLevel(Level.NEWEST);
-        cli(Version.TODAY, CREATE);
         awaitProgress("the raise");
         final int leader = cluster.awaitLeader();
         cluster.kill(leader);
@@ -85,18 +82,12 @@ final class RollingUpgradeIT extends UpgradeScenarios {
         assertNotEquals(0, startCli(Version.TODAY, Map.of(), RAISE).exit());
     }
 
-    private void assertQueueCreateAsksForTheRaise() {
-        final Driver cli = startCli(Version.TODAY, Map.of(), CREATE);
-        assertEquals(1, cli.exit(), cli::toString);
-        assertEquals(1, cli.logged("run: " + RAISE), cli::toString);
-    }
-
     /** The CLI is upgraded before the raise. */
     private void assertTodaysCliWorks() {
         assertFinds(
                 Level.OLDEST + "\\D+" + Level.NEWEST,
                 cli(Version.TODAY, "level").output());
-        assertQueueCreateAsksForTheRaise();
+        cli(Version.TODAY, "queue create by-cli");
         final Language language = Language.selected().get(0);
         assertFinds(language.toString(), cli(Version.TODAY, "queue list").output());
         assertFinds(

@@ -2,7 +2,6 @@ package io.quorumlog.libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
 import java.util.HashMap;
@@ -37,8 +36,13 @@ abstract class VersionScenarios extends Scenarios {
 
     /** Starts the application of {@code celery_app.py} on the queue "celery". */
     Driver celery(final Installation installation, final String... arguments) {
+        return celeryWith("", installation, arguments);
+    }
+
+    /** The settings are the entries of a Python dictionary. */
+    Driver celeryWith(final String settings, final Installation installation, final String... arguments) {
         final Map<String, String> environment =
-                Map.of("SERVERS", cluster.servers(), "QUEUE", "celery", "TIMEOUT_MS", "" + HOUR, "SETTINGS", "");
+                Map.of("SERVERS", cluster.servers(), "QUEUE", "celery", "TIMEOUT_MS", "" + HOUR, "SETTINGS", settings);
         return start("celery", Language.PYTHON.program(installation, "celery_app"), environment, arguments);
     }
 
@@ -52,11 +56,6 @@ abstract class VersionScenarios extends Scenarios {
         final Driver cli = startCli(version, Map.of(), command);
         assertEquals(0, cli.exit(), cli::toString);
         return cli;
-    }
-
-    /** Ends the upgrade of a stored cluster, because today's libraries declare and open queues only at the newest level. */
-    void raiseLevel() {
-        cli(Version.TODAY, "level " + Level.NEWEST);
     }
 
     /** Waits until all jobs of a queue have been delivered and have ended. */

@@ -41,7 +41,7 @@ final class OldDataRaiseIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_1", "V0_9"})
+    @EnumSource(names = {"V0_1", "V0_10"})
     void survivorKeepsItsEntriesAtTheOldestLevel(StoredRelease release) throws IOException {
         release.data("killed").unpackInto(three);
         String clusterId =

@@ -57,7 +57,7 @@ final class OldFilesIT {
     final ProcessCluster cluster = new ProcessCluster(1);
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_2", "V0_3", "V0_10"})
+    @EnumSource(names = {"V0_2", "V0_3", "V0_11"})
     void tailResumesAfterItsLastEntry(StoredRelease release) throws IOException {
         release.data("files").unpackInto(cluster);
         cluster.startAll();
@@ -76,7 +76,7 @@ final class OldFilesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_4", "V0_5", "V0_10"})
+    @EnumSource(names = {"V0_4", "V0_5", "V0_11"})
     void importContinuesOnlyItsUnfinishedStreams(StoredRelease release) throws IOException {
         release.data("files").unpackInto(cluster);
         cluster.startAll();
@@ -109,7 +109,7 @@ final class OldFilesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_5", "V0_10"})
+    @EnumSource(names = {"V0_5", "V0_11"})
     void userKeepsItsRightsPerStream(StoredRelease release) throws IOException {
         startWithUsers(release);
         run(cluster, 1, "XGROUP CREATE orders ledger 0 MKSTREAM", "XADD orders 1 account ada");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 final class OldScriptSettingsIT extends ScriptFixture {
     @ParameterizedTest
-    @EnumSource(names = {"V0_2", "V0_10"})
+    @EnumSource(names = {"V0_2", "V0_11"})
     void restartUsesTheSavedSettings(StoredRelease release) throws IOException {
         Path data = clone.resolve("data");
         StoredData.unpack(release.data("files").file(".zip"), data);

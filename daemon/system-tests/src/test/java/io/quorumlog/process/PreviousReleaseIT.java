@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Programs find flags, commands and the keys of STATUS by their names, so those of the previous release must remain. */
 @Tag("slow")
 final class PreviousReleaseIT {
+    /** The release notes have a step for each of these. */
+    private static final Set<String> REMOVED = Set.of("level_rises_in_ms");
+
     @RegisterExtension
     final ProcessCluster previous = new ProcessCluster(1);
 
@@ -56,6 +59,7 @@ final class PreviousReleaseIT {
         Set<String> missing = find(name, previousText);
         assertFalse(missing.isEmpty(), previousText);
         missing.removeAll(find(name, currentText));
+        missing.removeAll(REMOVED);
         assertEquals(Set.of(), missing);
     }
 

@@ -182,7 +182,7 @@ public final class RespClient implements AutoCloseable {
         final List<Entry> entries = new ArrayList<>();
         long next = from;
         while (true) {
-            final Object reply = readStale(next, 10_000);
+            final Object reply = call("READ", next, "COUNT", 10_000, "STALE");
             if (!(reply instanceof List)) {
                 throw new IllegalStateException("READ is answered " + reply);
             }
@@ -193,14 +193,6 @@ public final class RespClient implements AutoCloseable {
             piece.forEach(entry -> entries.add(Entry.of(entry)));
             next = entries.get(entries.size() - 1).index() + 1;
         }
-    }
-
-    /** Release 0.10 refuses the word STALE, and reads like that without it. */
-    private Object readStale(final long from, final int count) {
-        final Object reply = call("READ", from, "COUNT", count, "STALE");
-        return reply instanceof Failure failure && failure.message().contains("unknown option 'STALE'")
-                ? call("READ", from, "COUNT", count)
-                : reply;
     }
 
     private Object readReply(final boolean asText) throws IOException {

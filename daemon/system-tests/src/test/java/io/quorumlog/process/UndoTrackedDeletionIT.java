@@ -15,6 +15,8 @@ import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -70,15 +72,11 @@ final class UndoTrackedDeletionIT {
     }
 
     private ToolRun runImport(final String state, final String... flags) throws IOException {
-        return runImport(Version.TODAY, state, flags);
-    }
-
-    private ToolRun runImport(final Version version, final String state, final String... flags) throws IOException {
         final List<String> arguments = new ArrayList<>(List.of("--servers", cluster.servers(), "--timeout", "60"));
         arguments.addAll(List.of("import", "redis://" + spare.clientAddress(1)));
         arguments.addAll(List.of("--state", cluster.directory().resolve(state).toString(), "--finish"));
         arguments.addAll(List.of(flags));
-        return ToolRun.run(cluster, version.script("client", arguments), "");
+        return ToolRun.run(cluster, Version.TODAY.script("client", arguments), "");
     }
 
     private String submit(final String key, final String options) {
@@ -135,8 +133,7 @@ final class UndoTrackedDeletionIT {
         runImport("state", "--skip-existing").expect(1, "this copy is finished");
         assertEquals("canceled", queue.state(ids.get(0)));
 
-        // Scripts for release 0.10 have this option.
-        final ToolRun renamed = runImport("renamed", "--tracked", "--prefix", "r:");
+        final ToolRun renamed = runImport("renamed", "--prefix", "r:");
         renamed.expect(0, "tracked: 8 unfinished and 3 ended jobs of 'r:q'");
         renamed.expect(0, "not tracked: 1 ended jobs of 'r:q', whose dead letters name another queue");
     }
@@ -197,7 +194,14 @@ final class UndoTrackedDeletionIT {
         }
     }
 
-    /** Release 0.10 leaves what an interrupted run does, and gives the target time to change. */
+    /** Leaves what a run does that is interrupted after it has finished the streams, and before it has tracked a job. */
+    private void importWithoutTracking() throws IOException {
+        runImport("state", "--skip-existing").expect(0, "tracked: ");
+        queue.call("XCFGSET q JOBS OFF");
+        final Path state = cluster.directory().resolve("state");
+        Files.writeString(state, Files.readString(state).replaceAll("(?m)^tracked .*\n", ""));
+    }
+
     @Test
     void laterRunFindsTheJobsThatHaveMovedAndNamesThoseThatItCannotRestore() throws IOException {
         final String retrying = queue.add("retrying", "retrying");
@@ -212,7 +216,7 @@ final class UndoTrackedDeletionIT {
         backUp();
         startSpare();
         queue.call("DEL q q:scheduled");
-        runImport(Version.previous(), "state", "--skip-existing").expect(0, "run this again with --tracked");
+        importWithoutTracking();
 
         queue.call("XCFGSET q:scheduled SCHEDULE OFF");
         runImport("state", "--skip-existing").expect(1, "not all jobs are tracked: for 'q'");

@@ -76,9 +76,9 @@ public final class Version {
         }
     }
 
-    /** The previous release, 0.10. */
+    /** The previous release. */
     public static Version previous() {
-        final String commit = StoredRelease.V0_10.commit;
+        final String commit = StoredRelease.V0_11.commit;
         try {
             final Path home = UNPACKED.resolve(commit);
             if (!Files.isDirectory(home.resolve("lib"))) {

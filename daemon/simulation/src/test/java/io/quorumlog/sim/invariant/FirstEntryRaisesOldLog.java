@@ -5,12 +5,12 @@ import io.quorumlog.raft.RoleKind;
 import java.util.Arrays;
 
 /**
- * A leader's first entry raises a log from below level 12 to exactly that level, so that nothing of this version precedes the raise
- * and a downgrade stays possible. It carries no compaction mode, because the raise must delete nothing. No new cluster starts below 12.
+ * A leader's first entry raises a log from below the oldest level to exactly that level, so that nothing of this version precedes the raise
+ * and a downgrade stays possible. It carries no compaction mode, because the raise must delete nothing. No new cluster starts below it.
  */
 final class FirstEntryRaisesOldLog extends SimulationInvariant {
     /** Not the product's constant, so that a change of that one is detected. */
-    private static final byte OLDEST = 12;
+    private static final byte OLDEST = 13;
 
     private static final byte[] RAISE = {OLDEST, 0};
 

@@ -4,7 +4,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.RoleKind;
 
-/** An existing cluster passes level 12 only by the command {@code LEVEL}, because that rules out a downgrade. */
+/** An existing cluster passes the oldest level only by the command {@code LEVEL}, because that rules out a downgrade. */
 final class OnlyCommandsRaiseFurther extends SimulationInvariant {
     private final CommittedLog committed;
 

@@ -1,6 +1,5 @@
 package io.quorumlog.sim.invariant;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.sim.invariant.ObservedJob.Place;
 import io.quorumlog.sim.invariant.ObservedJob.State;
 import java.util.HashMap;
@@ -10,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** From level 13, a job that REPLACE has passed over gets no further delivery, and does not become a dead letter. */
+/** A job that REPLACE has passed over gets no further delivery, and does not become a dead letter. */
 public final class ReplacedJobsNeverRunAgain extends SimulationInvariant {
     private final JobHistory history;
 
@@ -23,23 +22,16 @@ public final class ReplacedJobsNeverRunAgain extends SimulationInvariant {
     private final Set<String> cancelable = new HashSet<>();
 
     private Map<String, Long> heldBefore = Map.of();
-    private int level;
 
     ReplacedJobsNeverRunAgain(final JobHistory history) {
         this.history = history;
-    }
-
-    @Override
-    void onCommitted(final ObservedEntry entry) {
-        level = Math.max(level, Agreement.level(entry));
     }
 
     /** A submission with REPLACE stores this job, which the history does not have yet. */
     void onReplacement(final ObservedJob successor) {
         final JobSnapshot state = history.current();
         for (final ObservedJob job : state.jobs().values()) {
-            if (level >= Level.NEWEST
-                    && job.key().equals(successor.key())
+            if (job.key().equals(successor.key())
                     && !job.id().equals(successor.id())
                     && job.position().place() == Place.QUEUE) {
                 cancelable.add(job.payload());

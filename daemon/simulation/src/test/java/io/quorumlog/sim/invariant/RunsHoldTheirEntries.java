@@ -45,7 +45,7 @@ public final class RunsHoldTheirEntries extends SimulationInvariant {
             return;
         }
         if (committed.nextLevel(member) < Level.PLAIN_RUNS) {
-            throw broken(member + " writes " + entry + ", which the previous release would misread");
+            throw broken(member + " writes " + entry + ", before the raise to its level");
         }
         if (isRun && ObservedRun.of(entry).firstIndex() < committed.plainTrimmedBefore(member.commitIndex())) {
             throw broken(member + " copies a deleted entry into " + entry);

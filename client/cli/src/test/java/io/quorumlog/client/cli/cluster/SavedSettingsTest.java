@@ -69,11 +69,11 @@ final class SavedSettingsTest {
     void savedLevelThatNoNodeAcceptsIsRefusedWithARemedy() {
         final Environment none = new Environment(Map.of());
         final Map<String, String> oldest = Map.of("QUORUMLOG_MAX_LEVEL", Integer.toString(Level.OLDEST));
-        saved.write(1, Map.of("QUORUMLOG_MAX_LEVEL", "11"));
+        saved.write(1, Map.of("QUORUMLOG_MAX_LEVEL", "12"));
 
         final String refusal = assertThrows(CommandException.class, () -> saved.checkRestorable(1, none))
                 .toString();
-        assertTrue(refusal.contains(file + " has QUORUMLOG_MAX_LEVEL=11"), refusal);
+        assertTrue(refusal.contains(file + " has QUORUMLOG_MAX_LEVEL=12"), refusal);
         assertTrue(refusal.contains("run scripts/cluster stop"), refusal);
         assertDoesNotThrow(() -> saved.checkRestorable(1, new Environment(oldest)));
 
