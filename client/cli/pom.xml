@@ -96,16 +96,6 @@
 
   <build>
     <plugins>
-      <!-- Maven keeps stale resources in target/classes, where those of 0.10's console would hide today's. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>io/quorumlog/client/web/**</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

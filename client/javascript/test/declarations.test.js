@@ -47,7 +47,6 @@ for (const [reply, kind, message] of [
     [`${ABORTED}CONFLICT another order`, 'other', '^CONFLICT another order$'],
     [`${ABORTED}NOPERM grant manage`, 'forbidden', '^NOPERM grant manage$'],
     ['ERR XQUEUE needs feature level 13', 'other', 'XQUEUE needs feature level 13$'],
-    ["ERR unknown command 'XQUEUE'", 'other', 'before 0.11; upgrade all members, and then run: level 13$'],
 ]) {
     test(`${reply} is final, and has a remedy`, async t => {
         const {link, jobs} = scripted(t);

@@ -42,7 +42,6 @@ class DeclarationsTest(ScriptedTest):
             (ABORTED + "CONFLICT another order", "other", "^CONFLICT another order$"),
             (ABORTED + "NOPERM grant manage", "forbidden", "^NOPERM grant manage$"),
             ("XQUEUE needs feature level 13", "other", "^XQUEUE needs feature level 13$"),
-            ("unknown command 'XQUEUE'", "other", "before 0.11; upgrade all members, and then run: level 13$"),
         ):
             self.link.once("MULTI", JobsError(reply))
             with self.subTest(reply):

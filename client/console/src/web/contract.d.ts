@@ -292,7 +292,7 @@ interface GroupPage {
     total: number;
     groups: Group[];
     length: number;
-    /** Whether it is protected, or belongs to a state machine or an election. */
+    /** Whether it is protected, as the streams of state machines and elections are. */
     isReadOnly?: boolean;
     maxAgeMs?: number;
     expiresInMs?: number;

@@ -71,10 +71,6 @@ function explained(queue, cause) {
     if (reason === 'ERR no such key') {
         return missing(queue, queue);
     }
-    if (reason.startsWith('ERR unknown command')) {
-        const problem = 'queues need feature level 13, but the leader runs a version before 0.11';
-        return new JobsError(`${problem}; upgrade all members, and then run: level 13`, {cause});
-    }
     return reason === cause.message ? cause : new JobsError(reason, {cause});
 }
 

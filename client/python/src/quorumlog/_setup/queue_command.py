@@ -61,9 +61,6 @@ def _explained(queue: str, error: JobsError) -> JobsError:
     reason = reason_of(error)
     if reason == "no such key":
         return missing(queue, queue)
-    if reason.startswith("unknown command"):
-        remedy = "upgrade all members, and then run: level 13"
-        return JobsError(f"queues need feature level 13, but the leader runs a version before 0.11; {remedy}")
     return JobsError(reason, kind=error.kind)
 
 

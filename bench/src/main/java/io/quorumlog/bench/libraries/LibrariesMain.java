@@ -121,15 +121,15 @@ public final class LibrariesMain implements Callable<Integer> {
         python.add(new LoadProgram(system.name(), interpreter));
         final int last = javaScript.size() - 1;
         if (system instanceof ClusterContender) {
-            tracked.addBuild(clone, broker, java.get(last), python.get(last), javaScript.get(last));
+            tracked.addBuild(broker, java.get(last), python.get(last), javaScript.get(last));
         } else {
             tracked.addBullMq(javaScript.get(last));
         }
     }
 
-    /** The clone's classes come first, and so hide the library in this program's jar. 0.10 has no client/java. */
+    /** The clone's classes come first, and so hide the library in this program's jar. */
     private static ProcessBuilder javaLoads(final Path clone, final String servers) throws IOException {
-        final List<String> library = Stream.of("client/jobs", "client/java", "client", "codec", "codec/tls")
+        final List<String> library = Stream.of("client/jobs", "client/java", "codec", "codec/tls")
                 .map(module -> clone.resolve(module + "/target/classes").toString())
                 .toList();
         if (library.stream().noneMatch(classes -> Files.exists(Path.of(classes, "io/quorumlog/jobs/Jobs.class")))) {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** Java's loads for {@link TrackedRows}. They are apart from {@link JavaLoads}, which must also link with an older library. */
+/** Java's loads for {@link TrackedRows}. */
 final class TrackedLoads {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String TEXT = "x".repeat(230);

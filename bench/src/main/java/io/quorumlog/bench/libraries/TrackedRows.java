@@ -6,8 +6,6 @@ import io.quorumlog.bench.Statistics;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,22 +34,13 @@ final class TrackedRows {
     private record Library(String language, LoadProgram program, String servers) {}
 
     private final List<Library> libraries = new ArrayList<>();
-    private final List<Path> olderClones = new ArrayList<>();
     private Optional<LoadProgram> bullMq = Optional.empty();
 
     void addBuild(
-            final Path clone,
-            final String servers,
-            final LoadProgram java,
-            final LoadProgram python,
-            final LoadProgram javaScript) {
-        if (Files.exists(clone.resolve("client/jobs/target/classes/io/quorumlog/jobs/JobHandle.class"))) {
-            libraries.add(new Library("Java", java, servers));
-            libraries.add(new Library("Python", python, servers));
-            libraries.add(new Library("JavaScript", javaScript, servers));
-        } else {
-            olderClones.add(clone);
-        }
+            final String servers, final LoadProgram java, final LoadProgram python, final LoadProgram javaScript) {
+        libraries.add(new Library("Java", java, servers));
+        libraries.add(new Library("Python", python, servers));
+        libraries.add(new Library("JavaScript", javaScript, servers));
     }
 
     void addBullMq(final LoadProgram program) {
@@ -104,8 +93,6 @@ final class TrackedRows {
             System.out.println();
         }
         bullMq.ifPresent(program -> System.out.println(line(row, program.name, program.figures(0))));
-        olderClones.forEach(
-                clone -> System.out.println("  " + clone + " is left out, because its libraries have no tracked jobs"));
     }
 
     private static String line(final Row row, final String name, final List<Double> figures) {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What erase does and says, with two scripted members whose logs end at index 10. */
@@ -99,12 +98,11 @@ class EraseTest {
         assertFalse(said.contains("member 1"), said);
     }
 
-    @ParameterizedTest
-    @CsvSource({"ERR syntax error, it runs an earlier release", "ERR no listing, ERR no listing"})
-    void failsIfAMemberCannotListItsDamagedFiles(final String error, final String cause) {
-        followersRemnants = "-" + error + "\r\n";
+    @Test
+    void failsIfAMemberCannotListItsDamagedFiles() {
+        followersRemnants = "-ERR no listing\r\n";
 
-        expect("erase --yes", 1, "member 2 can't list its damaged-N directories (" + cause + ")");
+        expect("erase --yes", 1, "member 2 can't list its damaged-N directories (ERR no listing)");
     }
 
     @Test

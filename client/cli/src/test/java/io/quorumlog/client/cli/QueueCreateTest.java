@@ -161,22 +161,12 @@ final class QueueCreateTest {
 
     @Test
     void refusalIsShownOnceWithoutItsTransaction() {
-        final String error = "ERR XQUEUE needs feature level 13, but the cluster has level 12";
+        final String error = "CONFLICT the queue has another order";
 
         final Result result = create("", "-EXECABORT Transaction discarded because of: " + error + "\r\n");
 
         assertEquals(new Result(1, "", "client: " + error + "\n"), result);
         assertEquals(List.of("MULTI", "XQUEUE SET q", "EXEC"), transactions());
-    }
-
-    @Test
-    void leaderWithoutTheCommandIsReportedWithTheRemedy() {
-        xqueueReply = "-ERR unknown command 'XQUEUE'\r\n";
-
-        final Result result = create("", "-EXECABORT Transaction discarded because of previous errors.\r\n");
-
-        assertEquals(1, result.status());
-        assertTrue(result.errors().endsWith("upgrade all members, and run: level 13\n"), result.errors());
     }
 
     @Test

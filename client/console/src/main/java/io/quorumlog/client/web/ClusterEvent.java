@@ -76,8 +76,7 @@ final class ClusterEvent {
         json.writeNumberField("commit", status.number("commit_index"));
         json.writeNumberField("liveBytes", status.number("live_bytes"));
         json.writeNumberField("reclaimableBytes", status.number("reclaimable_bytes"));
-        // A node of 0.10 has no first_plain_index, and the command that it names may delete plain entries.
-        if (!status.text("reclaim_with").isEmpty() && status.number("first_plain_index") > 0) {
+        if (!status.text("reclaim_with").isEmpty()) {
             json.writeStringField("reclaimWith", status.text("reclaim_with"));
         }
         json.writeNumberField("lastClient", status.number("last_client_index"));

@@ -50,14 +50,7 @@ final class StreamEdits {
         final StreamActions actions = new StreamActions(client);
         byte[] stream = request.name("stream");
         return switch (request.path()) {
-            case "/add" -> {
-                if (MachinePage.isListed(client, stream)) {
-                    throw new Refusal(
-                            409,
-                            "the stream belongs to a state machine or an election, so only its library may change it");
-                }
-                yield "Added as " + add(request, stream, actions) + ".";
-            }
+            case "/add" -> "Added as " + add(request, stream, actions) + ".";
             case "/seek" -> {
                 actions.seek(stream, request.name("group"), request.id("id"));
                 yield "The group is reset.";

@@ -24,7 +24,7 @@ final class StreamSettingsJson {
         // The stream may not exist.
         final List<Reply> settings =
                 client.command(words("XINFO", "CONFIG", stream)) instanceof Reply.Array map ? map.values() : List.of();
-        if (optional(settings, "protected") != null || MachinePage.isListed(client, stream)) {
+        if (optional(settings, "protected") != null) {
             json.writeBooleanField("isReadOnly", true);
         }
         if (optional(settings, "maxage") instanceof Reply.Number age && age.value() > 0) {

@@ -51,11 +51,11 @@ function holderInWords({state, holder, token, sinceRenewalMs}) {
         renewing: 'and renews it.',
         silent: `but has not renewed it for ${duration(sinceRenewalMs)}.`,
         evicted: 'but was evicted. A successor starts once its work has ended.',
-        unknown: 'but its library does not record when it renews.',
+        unknown: 'but the time of its last renewal is not recorded.',
     };
     return [named(nameOf(utf8(holder))), ` has the lease with the token ${token}, ${endings[state]}`];
 }
 
 /** @type {(kind: string, stored: {name: string, protected: boolean}) => Node | string} */
 const unprotected = (kind, stored) => stored.protected ? ''
-    : make('p', {class: 'diagnosis'}, 'Any client can damage it. Once no process of 0.10 uses it, run ', make('code', {}, `${kind} protect ${stored.name}`), ' in the CLI.');
+    : make('p', {class: 'diagnosis'}, 'Any client can damage it. To prevent that, run ', make('code', {}, `${kind} protect ${stored.name}`), ' in the CLI.');

@@ -242,9 +242,7 @@ final class EraseCommand {
     private static Optional<String> remnantsOf(final int id, final NodeConnection node) throws IOException {
         final Reply reply = call(node, "REMNANTS", REPLY_NS);
         if (reply instanceof Reply.Failure failure) {
-            final String cause =
-                    failure.text().startsWith("ERR syntax error") ? "it runs an earlier release" : failure.text();
-            return Optional.of("member " + id + " can't list its damaged-N directories (" + cause
+            return Optional.of("member " + id + " can't list its damaged-N directories (" + failure.text()
                     + "), so look for them in its data directory, and delete them");
         }
         final String paths = StreamReplies.array(reply, 0).stream()

@@ -89,14 +89,10 @@ final class JobCopy {
         missing.clear();
         final JobPages pages = new JobPages(source, queue.name(), "scheduled", "ready", "running", "retrying");
         while (pages.hasNext()) {
-            final List<ListedJob> page = pages.next();
-            for (final ListedJob job : page) {
+            for (final ListedJob job : pages.next()) {
                 if (job.isTracked()) {
                     target.send(reply -> onUnfinished(job, JobVerdict.of(reply)), request(job, job.position()));
                 }
-            }
-            if (copied.contains(queue.name())) {
-                RetryTimes.restore(page, target, name(), queue.group());
             }
         }
         target.drain();

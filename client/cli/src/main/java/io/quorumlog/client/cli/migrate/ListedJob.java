@@ -1,8 +1,6 @@
 package io.quorumlog.client.cli.migrate;
 
 import static io.quorumlog.client.streams.StreamReplies.array;
-import static io.quorumlog.client.streams.StreamReplies.number;
-import static io.quorumlog.client.streams.StreamReplies.optional;
 import static io.quorumlog.client.streams.StreamReplies.value;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -19,25 +17,14 @@ import java.util.Locale;
  *
  * @param id empty for a plain job
  * @param isLatest whether its key names it
- * @param retryMs the time of a retrying job's next run; otherwise 0
  */
-record ListedJob(String id, boolean isLatest, String position, long attempts, long retryMs) {
+record ListedJob(String id, boolean isLatest, String position) {
     /** For a full record. */
     static ListedJob of(final Reply reply) {
         final JobRecord record = new JobRecord(reply);
         final List<Reply> map = array(reply, 0);
         final List<Reply> fields = array(array(value(map, "message"), 2).get(1), 2);
-        return new ListedJob(
-                record.isTracked() ? claimedId(fields) : "",
-                false,
-                Server.text(value(map, "position")),
-                attemptsIn(reply),
-                record.state().equals("retrying") ? record.nextRunMs() : 0);
-    }
-
-    static long attemptsIn(final Reply record) {
-        final Reply attempts = optional(array(record, 0), "attempts");
-        return attempts == null ? 0 : number(attempts);
+        return new ListedJob(record.isTracked() ? claimedId(fields) : "", false, Server.text(value(map, "position")));
     }
 
     /** The ID that a message starts with; empty if it has none. */
@@ -59,11 +46,7 @@ record ListedJob(String id, boolean isLatest, String position, long attempts, lo
         return JobPlace.valueOf(position.substring(0, position.indexOf(':')).toUpperCase(Locale.ROOT));
     }
 
-    String messageId() {
-        return position.substring(position.indexOf(':') + 1);
-    }
-
     ListedJob withLatestSerial(final String serial) {
-        return new ListedJob(id, id.startsWith(serial + ":"), position, attempts, retryMs);
+        return new ListedJob(id, id.startsWith(serial + ":"), position);
     }
 }

@@ -55,10 +55,6 @@ final class QueueCreation {
         if (failure.code().equals("UNCERTAIN")) {
             return failure.text() + "; the queue may or may not have changed, so run the command again";
         }
-        if (failure.text().startsWith("ERR unknown command")) {
-            return "queue create needs feature level 13, but the leader runs a version before 0.11;"
-                    + " upgrade all members, and run: level 13";
-        }
         return failure.text().replace(ABORTED, "");
     }
 

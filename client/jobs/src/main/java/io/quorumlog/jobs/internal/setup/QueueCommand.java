@@ -95,10 +95,6 @@ public record QueueCommand(String mode, String queue, Map<String, String> option
         if (Errors.text(error).equals("ERR no such key")) {
             return QueueSetup.missing(queue, queue);
         }
-        if (Errors.text(error).startsWith("ERR unknown command")) {
-            return Errors.of("queues need feature level 13, but the leader runs a version before 0.11;"
-                    + " upgrade all members, and then run: level 13");
-        }
         return Errors.hasAborted(error) ? Errors.of(Errors.text(error)) : error;
     }
 }

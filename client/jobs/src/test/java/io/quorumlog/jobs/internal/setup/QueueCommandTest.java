@@ -79,14 +79,6 @@ class QueueCommandTest extends TrackedScriptedTest {
     }
 
     @Test
-    void anOldClusterIsRefusedAtOnceWithTheRemedy() {
-        link.always("(MULTI )?XQUEUE", error("ERR unknown command 'XQUEUE'"));
-        assertFails(JobsException.class, "run: level 13", () -> jobs.declare("mail"));
-        assertFails(JobsException.class, "run: level 13", () -> worker().start(WAIT));
-        assertEquals(2, link.requests("").size());
-    }
-
-    @Test
     void aWorkerOpensItsQueuesInOneRoundTrip() {
         link.always("XQUEUE OPEN audit", error("ERR no such key"));
         final Worker.Builder worker = jobs.worker(mail, jobs.queue("audit", "workers"));
