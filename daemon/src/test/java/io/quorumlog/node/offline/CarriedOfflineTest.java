@@ -111,18 +111,23 @@ final class CarriedOfflineTest {
 
         /** Surveys the log up to a position, as that of a member which has not received the rest. */
         LogSurvey surveyBefore(final long position) {
-            final NodeIdentity identity = new NodeIdentity(1, Membership.of(1));
-            member.stream.cutOff(position);
-            final RecoveredLog recovered =
-                    Recovery.recoverCut(member.stream.storedFiles(), identity).withLostEntries();
-            member.stream.reopen(recovered);
-            member.stream.flushed(new ReplicaLog(member.stream, recovered, identity).lastRecordSeq());
+            member.stream.flushed(cutOff(member, position).lastRecordSeq());
             return survey();
         }
 
         boolean returns(final String entry) {
             return member.ask("READ " + index(entry) + " COUNT 1").endsWith(entry.split(" ", 2)[1]);
         }
+    }
+
+    /** Opens a member's log without the records from a position on. */
+    private static ReplicaLog cutOff(final SingleMember member, final long position) {
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(1));
+        member.stream.cutOff(position);
+        final RecoveredLog recovered =
+                Recovery.recoverCut(member.stream.storedFiles(), identity).withLostEntries();
+        member.stream.reopen(recovered);
+        return new ReplicaLog(member.stream, recovered, identity);
     }
 
     private static long index(final String entry) {
@@ -196,22 +201,22 @@ final class CarriedOfflineTest {
 
     /** The raise reaches the level that carries entries, but the older release has deleted these. */
     @Test
-    void survivorOfAnOlderLevelClaimsNoCarriedEntries() {
+    void restoreOfAnOlderLevelClaimsNoCarriedEntries() {
         final SingleMember member = new SingleMember(FILE_BYTES, LIMITS, Level.PLAIN_RUNS - 1);
-        member.ask("XADD events * f v");
         for (int i = 0; i < ENTRIES; i++) {
             member.number("APPEND " + "x".repeat(RUN_BYTES));
         }
-        member.ask("DEL events");
-        final long last = member.number("APPEND last");
-        member.number("TRIM " + last);
+        member.number("TRIM " + member.number("APPEND last"));
         member.idle(90);
         assertTrue(member.log.baseIndex() > 0, "no file is deleted");
+        final ReplicaLog log =
+                cutOff(member, CarriedLog.positions(member, RecordKind.TRIM).getFirst());
 
-        member.restartCutOff(CarriedLog.positions(member, RecordKind.TRIM).getFirst());
+        log.reserveBatch(SurvivorBatch.FIXED_BYTES);
+        SurvivorBatch.appendLevelAndTrim(log, true, 0);
 
-        assertEquals(member.log.firstIndex(), member.log.plainTrimPoint());
-        assertTrue(member.ask("READ 0").endsWith("last"));
+        assertEquals(Level.OLDEST, log.nextLevel());
+        assertEquals(log.baseIndex() + 1, log.nextPlainTrimPoint());
     }
 
     @Test
