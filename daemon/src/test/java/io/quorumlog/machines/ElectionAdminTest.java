@@ -15,6 +15,7 @@ import io.quorumlog.client.ElectionInfo.State;
 import io.quorumlog.client.Lease;
 import io.quorumlog.client.LeaseLostException;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.ServerErrorException;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.libraries.Wire;
 import io.quorumlog.node.InProcessNode;
@@ -250,6 +251,18 @@ final class ElectionAdminTest {
         ElectionAdmin.protect(NODE.client(), name);
 
         assertProtected(machines.leases);
+    }
+
+    @Test
+    void electionWhoseWritesExpireIsNotProtected() {
+        grantToOldHolder(7, LONG_LEASE);
+        machines.call("XADD", writes, "7-1", "quorumlog-election", 1);
+        machines.call("EXPIRE", writes, 3600);
+
+        assertThrows(ServerErrorException.class, () -> ElectionAdmin.protect(NODE.client(), name));
+
+        assertFalse(info().isProtected());
+        assertEquals(1L, machines.call("PERSIST", writes));
     }
 
     @Test

@@ -219,7 +219,11 @@ final class ElectionStreams {
 
     /** Protects both streams or none. A protected lease beside a stream of writes that can't be protected would abort every grant. */
     void protect() {
-        final List<List<Object>> commands = List.of(own(), List.of("XPROTECT", leaseStream, "ON"));
+        final List<List<Object>> commands = new ArrayList<>(List.of(own(), List.of("XPROTECT", leaseStream, "ON")));
+        // Unlike XOWN, XPROTECT refuses a stream that expires, and one that is missing.
+        if (!lastWrite().equals(StreamId.NONE)) {
+            commands.add(List.of("XPROTECT", writesStream, "ON"));
+        }
         final long endNs = link.deadlineNs();
         StreamLink.repeat(() -> link.transaction(commands, endNs), endNs).check();
     }
