@@ -106,8 +106,8 @@ public final class Jobs implements AutoCloseable {
     /**
      * Creates what the queue lacks. An existing queue gets a declared order, limit or rate that it lacks, and tracking; otherwise this
      * throws, as it does for another order. The queue keeps its other settings unless {@link QueueOptions#update} covers them, so an
-     * operator's numbers survive a deployment, and a difference is logged. Many processes may call it at once. The cluster needs feature
-     * level 13. With {@link QueueOptions#lazy}, it does not wait for the cluster.
+     * operator's numbers survive a deployment, and a difference is logged. Many processes may call it at once.
+     * With {@link QueueOptions#lazy}, it does not wait for the cluster.
      */
     public JobQueue declare(final String name, final QueueOptions options) {
         final Declaration declaration = options.declaration();

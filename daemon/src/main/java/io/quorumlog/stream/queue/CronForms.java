@@ -49,7 +49,7 @@ final class CronForms {
     }
 
     /** The six fields of Amazon EventBridge start with the minute, and always have ? for one kind of day. */
-    static boolean hasYear(final List<String> fields) {
+    private static boolean hasYear(final List<String> fields) {
         return fields.size() == 7
                 || (fields.size() == 6
                         && (fields.get(2).equals("?") || fields.get(4).equals("?")));

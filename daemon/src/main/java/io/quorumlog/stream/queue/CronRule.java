@@ -105,14 +105,11 @@ final class CronRule implements Recurrence {
     private final long months;
     private final long weekdays;
     private final ZoneId zone;
-    final boolean hasYear;
 
     CronRule(final List<String> words) {
         require(!words.isEmpty(), "needs five fields and a time zone");
         zone = CronForms.zone(words.get(words.size() - 1));
-        final List<String> written = words.subList(0, words.size() - 1);
-        hasYear = CronForms.hasYear(written);
-        final List<String> fields = CronForms.fiveFields(written);
+        final List<String> fields = CronForms.fiveFields(words.subList(0, words.size() - 1));
         final String day = fields.get(2);
         final String weekday = fields.get(4);
         minutes = Field.MINUTE.parse(fields.get(0));

@@ -55,7 +55,7 @@ final class JobCopy {
     private Tally unfinished = new Tally();
     private Tally ended = new Tally();
 
-    /** @param copied the streams of the copy. The target has kept the others, with their jobs and the times of their retries. */
+    /** @param copied the streams of the copy. The target has kept the others, with their jobs. */
     JobCopy(
             final Server source,
             final Server target,

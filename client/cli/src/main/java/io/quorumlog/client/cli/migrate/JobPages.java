@@ -55,7 +55,7 @@ final class JobPages {
     }
 
     /** Returns a record for each reference of at most one page. */
-    static List<Reply> lookUp(final Server server, final String queue, final List<String> references)
+    private static List<Reply> lookUp(final Server server, final String queue, final List<String> references)
             throws IOException {
         if (references.isEmpty()) {
             return List.of();
