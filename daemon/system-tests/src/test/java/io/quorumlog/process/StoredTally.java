@@ -62,8 +62,10 @@ final class StoredTally implements StateMachine {
     /** Proposes the command {@code timer}, and waits for its ticks. */
     static void runTimer(final Replica<StoredTally> replica) {
         replica.propose("timer".getBytes(UTF_8));
-        replica.await(tally -> tally.ticksLeft == 0, StoredTally::history, Duration.ofMinutes(1))
-                .orElseThrow();
+        if (replica.await(tally -> tally.ticksLeft == 0, StoredTally::history, Duration.ofMinutes(1))
+                .isEmpty()) {
+            throw new AssertionError("the ticks do not come");
+        }
     }
 
     String history() {
