@@ -30,7 +30,6 @@ final class QueueCreateTest {
 
     private final FakeNode node = new FakeNode();
     private final Queue<String> execReplies = new ConcurrentLinkedQueue<>();
-    private volatile String xqueueReply = "+QUEUED\r\n";
     private volatile String settings = array(bulk("trimacked"), ":0\r\n");
 
     private record Result(int status, String output, String errors) {}
@@ -41,7 +40,7 @@ final class QueueCreateTest {
             switch (words.get(0)) {
                 case "DBSIZE" -> session.reply(":0\r\n");
                 case "MULTI" -> session.reply("+OK\r\n");
-                case "XQUEUE" -> session.reply(xqueueReply);
+                case "XQUEUE" -> session.reply("+QUEUED\r\n");
                 case "EXEC" -> session.reply(execReplies.remove());
                 case "XINFO" -> session.reply(words.get(1).equals("CONFIG") ? settings : array());
                 default -> {
